@@ -1438,7 +1438,7 @@ paths:
         - name: after
           in: query
           required: false
-          description: "First wait for a final block above this height, for at most timeout, and then answer in either case."
+          description: "First wait for a final block above this height, or with proof=true for a certified one, for at most timeout, and then answer in either case."
           schema:
             type: integer
       requestBody:

@@ -74,11 +74,8 @@ extension ReplicaHost {
 
   /// TSS-13: has the leaders sign every block while `body` runs, because a client needs the certificate of a particular one.
   public func withCertificates<R>(_ body: () async throws -> R) async rethrows -> R {
-    loop.execute { [self] in
-      certificates.readers += 1
-      noteProofWanted()
-    }
-    defer { loop.execute { [self] in certificates.readers -= 1 } }
+    loop.execute { [self] in certificates.addReader() }
+    defer { loop.execute { [self] in certificates.removeReader() } }
     return try await body()
   }
 
@@ -86,9 +83,9 @@ extension ReplicaHost {
   public func waitProven(_ height: Height, timeout: Int64) async -> Bool {
     await succeeds { [self] in
       guard height > certificates.height else { return loop.makeSucceededVoidFuture() }
-      certificates.readers += 1
-      noteProofWanted()
-      return certificates.waiters.wait(for: height, timeout: timeout).always { [self] _ in certificates.readers -= 1 }
+      let proven = certificates.waiters.wait(for: height, timeout: timeout)
+      certificates.addReader()
+      return proven.always { [self] _ in certificates.removeReader() }
     }
   }
 

@@ -177,6 +177,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
     checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
     probes.onResult = metrics.probed
+    certificates.ask = { [weak self] in self?.noteProofWanted() }
     parked.onDue = { [weak self] in self?.serveParkedByRewinding() ?? 0 }
   }
 
@@ -626,8 +627,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
     finalityWaiters.release(through: block.header.height)
-    // A request for certificates soon runs out (TSS-13).
-    if certificates.readers > 0 { noteProofWanted() }
   }
 
   /// One call for all who look at the house after a block, because each access through `replica` copies it.
@@ -774,7 +773,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// TSS-13: asks the leaders to sign the next blocks; on the loop.
-  func noteProofWanted() {
+  private func noteProofWanted() {
     if isStarted, !isHalted { feed(.proofWanted) }
   }
 

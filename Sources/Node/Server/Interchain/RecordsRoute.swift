@@ -22,11 +22,12 @@ struct RecordsRoute: Sendable {
     let options: ReadOptions = try ReadOptions(request, hasProof: true)
     let after: Height? = try request.uri.queryParameters.height("after")
     let names: [RecordName] = try await names(in: request)
-    if let after { _ = await api.host.waitFinal(after + 1, timeout: options.timeout) }
     guard options.wantsProof else {
+      if let after { _ = await api.host.waitFinal(after + 1, timeout: options.timeout) }
       return APIResponse.bytes(
         try await api.read(options) { try Self.read(names, in: $0, at: $1, paths: false) }.values)
     }
+    if let after { _ = await api.host.waitProven(after + 1, timeout: options.timeout) }
     return try await api.host.withCertificates { try await prove(names, options) }
   }
 
