@@ -55,6 +55,18 @@ extension Cluster {
   @discardableResult fileprivate func pay(through node: Int, within span: Instant = 5 * second) throws -> Header {
     let ticket = submit(payment(), to: node)
     run(for: span) { nodes[node].receipts[ticket] != nil }
+    return try block(of: ticket, at: node)
+  }
+
+  /// Meanwhile node 0 asks for certificates, as often as a host does while one of its clients waits for a proof.
+  fileprivate func payWantingProofs(through node: Int) throws -> Header {
+    wantProof(at: 0)
+    let (ticket, deadline) = (submit(payment(), to: node), now + 5 * second)
+    while now < deadline, !run(for: second / 100, until: { nodes[node].receipts[ticket] != nil }) { wantProof(at: 0) }
+    return try block(of: ticket, at: node)
+  }
+
+  private func block(of ticket: UInt64, at node: Int) throws -> Header {
     let receipt = try #require(nodes[node].receipts[ticket])
     #expect(receipt.outcome.status == .executed)
     return try #require(nodes[node].finalized.last { $0.header.height == receipt.height }).header
@@ -82,10 +94,7 @@ extension Cluster {
     }
     let (start, committee) = (cluster.heights[0], try #require(cluster.nodes[0].committee))
     // More views than a signer has nonces for at any time.
-    let headers = try (0..<24).map { payment in
-      cluster.wantProof(at: 0)
-      return try cluster.pay(through: payment % (validators + 1))
-    }
+    let headers = try (0..<24).map { try cluster.payWantingProofs(through: $0 % (validators + 1)) }
     #expect(headers.allSatisfy { $0.isCandidate })
     #expect(headers.contains { $0.leader != committee.leader(of: $0.view) })
     let (end, read) = (cluster.heights[0], cluster.read(at: observer))

@@ -150,14 +150,16 @@ import Wire
     #expect(cluster.nodes.allSatisfy { $0.reports.isEmpty && $0.dismissals.isEmpty })
   }
 
-  @Test func tss13_aFewProofsASecondLeaveMostBlocksUnsigned() throws {
+  @Test func tss13_twoProofsASecondLeaveMostBlocksUnsigned() throws {
     var asked: [Height] = []
-    let receipts: [Receipt] = try trade(count: 200) { receipt in
-      guard receipt.height.isMultiple(of: 50) else { return }
+    var nextRequest = cluster.now + 200 * Self.millisecond
+    let receipts: [Receipt] = try trade(count: 600) { receipt in
+      guard cluster.now >= nextRequest else { return }
+      nextRequest += 500 * Self.millisecond
       asked.append(receipt.height)
       cluster.wantProof(at: 2)
     }
-    #expect(try signed(receipts) < 70)
+    #expect(try signed(receipts) < receipts.count / 4)
     #expect(asked.count >= 3)
     for height in asked {
       #expect(try #require(try cluster.nodes[2].store.certificate(covering: height)).height <= height + 2)
