@@ -276,10 +276,10 @@ VENUE: Network = venue(
         "quotes": lambda report: float(report["quoteUpdatesPerProcessorSecond"]),
     },
 )
-# A client cancels 25 ms after its last receipt, so this gives a thousand samples while cancels take up to 15 ms.
+# A client cancels 25 ms after its last receipt, so this gives a thousand samples while cancels take up to 35 ms.
 OBSERVER: Network = venue(
     "cancels through an observer",
-    "subscribers --seconds=40",
+    "subscribers --seconds=60",
     {"observerP50": cancel("p50", "50 subscribers"), "observerP99": cancel("p99", "50 subscribers")},
     percentile_faults,
 )
