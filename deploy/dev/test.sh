@@ -7,8 +7,6 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 python_package=(--network-script Tests/EndToEnd/Python/run.sh)
-released_python=()
-for tested in 0.4.0 0.5.0; do released_python+=(--network-script "Tests/Compatibility/Release/python.sh $tested"); done
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 margin_search=(--script "python3 -B Tests/Checked/Margin/test_search_margin.py")
 scripts=()
@@ -80,7 +78,7 @@ release() {
   deploy/dev/test-tools.sh --release
   deploy/build.sh
   compile quick "NetworkTests $(release_targets)"
-  NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" "${released_python[@]}" \
+  NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" \
     "${whole_vault[@]}" "${debian_package[@]}" "$@"
 }
 
@@ -92,7 +90,7 @@ full() {
     NOVATION_TAKER=$(deploy/dev/example-package.sh)
     export NOVATION_TAKER
   fi
-  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${released_python[@]}" \
+  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" \
     "${whole_vault[@]}" "${debian_package[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
 }
 

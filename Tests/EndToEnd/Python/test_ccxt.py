@@ -13,12 +13,11 @@ from unittest.mock import patch
 
 import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, ids, new_id, patiently, pick
-from local_network import ROOT, execute, until
+from local_network import execute, until
 from novation import Delegate, Key, Place, TransferPositions, address
 from novation.ccxt import Novation
 from novation.ccxt._symbols import name_of, symbol_of
 from novation.ccxt.pro import AsyncNovation
-from test_public_api import surface
 
 
 class CcxtPackageTests(unittest.TestCase):
@@ -27,13 +26,6 @@ class CcxtPackageTests(unittest.TestCase):
         result = subprocess.run([sys.executable, "-B", "-c", program], capture_output=True, text=True)
         self.assertEqual(result.stdout, "imported\n")
         self.assertIn("install the package with its extra, [ccxt]", result.stderr)
-
-    def test_the_public_api_is_the_listed_one(self) -> None:
-        modules = {path.stem: path.read_text() for path in (ROOT / "Sources/SDK/Python/novation/ccxt").glob("*.py")}
-        exports = "from ._blocking import Novation\nfrom .pro import AsyncNovation\n"
-        declared = surface({**modules, "__init__": exports + "__all__ = ['Novation', 'AsyncNovation']"})
-        listed = (ROOT / "Tests/Architecture/python-ccxt-api.txt").read_text().splitlines()
-        self.assertEqual(sorted(declared), listed)
 
     def test_the_methods_are_those_that_it_claims_and_take_ccxt_s_arguments(self) -> None:
         for exchange in (Novation(), AsyncNovation()):

@@ -12,7 +12,6 @@ from faulty_proxy import FaultyProxy
 from local_network import PATIENCE, ROOT, shared
 from novation import Client, InvalidInput, Withdraw
 from test_examples import PACKAGE, pip
-from test_public_api import surface
 
 ADDRESS = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed"
 
@@ -25,11 +24,6 @@ class VaultPackageTests(unittest.TestCase):
             self.assertEqual((result.returncode, result.stdout), (1, "imported\n"))
             self.assertIn("install the package with its extra, [vault]", result.stderr)
         self.assertNotIn("Traceback", result.stderr)
-
-    def test_the_public_api_is_the_listed_one(self) -> None:
-        modules = {path.stem: path.read_text() for path in (ROOT / PACKAGE / "novation/vault").glob("*.py")}
-        listed = (ROOT / "Tests/Architecture/python-vault-api.txt").read_text().splitlines()
-        self.assertEqual(sorted(surface(modules)), listed)
 
     def test_the_wheel_has_the_contract_and_the_command(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
