@@ -2,7 +2,7 @@
 openapi: "3.1.0"
 info:
   title: Novation node
-  version: "0.6.0"
+  version: "0.7.0"
   summary: "The read, write and event API of a Novation node."
   description: "HTTP/1.1 with JSON. Each operation's x-listeners names where it is served: socket (the Unix socket), readOnly (api.listen) and trading (trading.listen). Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Query parameters that a route does not take, that are repeated with another value, or that none of a stream's topics uses are named in the Ignored-Parameters header, and in a list ignoredParameters of a successful JSON reply. In a time, + is a space or the sign of an offset. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
   license:

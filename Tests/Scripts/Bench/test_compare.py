@@ -89,24 +89,21 @@ class TableTests(unittest.TestCase):
 
     def test_a_figure_may_be_a_tenth_worse_than_in_the_previous_release(self) -> None:
         for row, within, beyond in (("single", 900, 899), ("validators13", 1100, 1101)):
-            (check,) = table.select([row], ["0.5.0"])
+            (check,) = table.select([row], ["0.6.0"])
             for value, is_met in ((within, True), (beyond, False)):
                 samples = {check.value: [value], (check.value[0], "previous"): [1000]}
                 self.assertEqual(table.judge(check, samples).is_met, is_met)
 
-    def test_the_last_two_releases_have_every_row_and_need_no_other_system(self) -> None:
+    def test_the_fourth_and_the_previous_release_have_every_row_and_need_no_other_system(self) -> None:
         rows = set(table.ROWS) - {"etcd", "interval", "pages", "python", "relayer", "scrub"}
-        for release, name in (("0.4.0", "fourth"), ("0.5.0", "previous")):
+        for release, name in (("0.4.0", "fourth"), ("0.6.0", "previous")):
             targets = table.select(table.ROWS, [release])
             self.assertEqual({target.row for target in targets}, rows)
             self.assertEqual({system for _, system in table.needed(targets)}, {"new", name})
 
-    def test_only_cancels_in_a_crash_have_to_improve_on_the_previous_release(self) -> None:
+    def test_only_cancels_in_a_crash_have_to_improve_on_the_fifth_release(self) -> None:
         targets = table.select(table.ROWS, ["0.5.0"])
-        unusual = [
-            target for target in targets if (target.bound, float(target.limit)) not in {(">=", 0.9), ("<=", 1.1)}
-        ]
-        self.assertEqual([(target.value[0], float(target.limit)) for target in unusual], [("house.fallP99", 0.7)])
+        self.assertEqual([(target.value[0], float(target.limit)) for target in targets], [("house.fallP99", 0.7)])
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
         limits = {target.value[0]: str(target.limit) for target in table.select(table.ROWS, ["0.2.0"])}
@@ -210,7 +207,7 @@ class TableTests(unittest.TestCase):
 class HouseTests(unittest.TestCase):
     def measure_million(self, fall_price_age: float) -> tuple[measure.Session, list[tuple[str, ...]]]:
         """The session, and the options of each run of house.sh: first the previous release's."""
-        wanted = table.needed(table.select(["million"], ["0.5.0", "limits"]))
+        wanted = table.needed(table.select(["million"], ["0.6.0", "limits"]))
         executables = {"new": Path("new"), "previous": Path("previous")}
         session = measure.Session(executables, Path(), 1, wanted, Path("kept"), upgrades_houses=True)
         report = dict.fromkeys(loads.LARGE_FIGURES, 1.0) | {"fallPriceAge": fall_price_age}

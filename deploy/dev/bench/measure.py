@@ -104,7 +104,7 @@ class Session:
                 *(
                     partial(self.measure_house, house, system)
                     for house in loads.HOUSES
-                    for system in ("third", *CURRENT)
+                    for system in ("third", "fifth", *CURRENT)
                 ),
             ],
         )

@@ -13,12 +13,18 @@ Key = tuple[str, str]
 Samples = Mapping[Key, Sequence[float]]
 
 # "previous" is always the latest release. An improvement stays measured against the release that it improved on.
-RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "third": "0.3.0", "fourth": "0.4.0", "previous": "0.5.0"}
+RELEASES: dict[str, str] = {
+    "old": "0.1.0",
+    "second": "0.2.0",
+    "third": "0.3.0",
+    "fourth": "0.4.0",
+    "fifth": "0.5.0",
+    "previous": "0.6.0",
+}
 # "limits" are the targets that need no other system.
 BASELINE_OF_SYSTEM: dict[str, str] = {**RELEASES, "etcd": "etcd", "new": "limits"}
 BASELINES: tuple[str, ...] = tuple(BASELINE_OF_SYSTEM.values())
 NOISE: Fraction = Fraction(1, 10)
-IMPROVED_ON_PREVIOUS: dict[str, Fraction] = {"house.fallP99": Fraction(7, 10)}
 
 
 @dataclass(frozen=True)
@@ -56,7 +62,7 @@ def with_previous_release(*targets: Target) -> tuple[Target, ...]:
     def against_previous(target: Target) -> Target:
         figure = target.value[0]
         within_noise = 1 - NOISE if target.bound == ">=" else 1 + NOISE
-        return replace(target, baseline=(figure, "previous"), limit=IMPROVED_ON_PREVIOUS.get(figure, within_noise))
+        return replace(target, baseline=(figure, "previous"), limit=within_noise)
 
     return targets + tuple(against_previous(target) for target in targets if target.against == RELEASES["fourth"])
 
@@ -235,6 +241,14 @@ TARGETS: tuple[Target, ...] = with_previous_release(
     no_slower("gateway", "tx/s through a gateway", "gateway", "higher"),
     no_slower("disk", "stored bytes/order at 1,000 tx/s", "busy.stored"),
     *large_house("house", crash_limit="0.35", restart_limit="0.4"),
+    Target(
+        "house",
+        "house: fall, cancel p99, ms",
+        ("house.fallP99", "new"),
+        ("house.fallP99", "fifth"),
+        "<=",
+        Fraction(7, 10),
+    ),
     improved("outage", "outage: cancel p99 in expiry, ms", "outage.outageP99", "0.2"),
     at_most("outage", "outage: oldest price in expiry, s", "outage.outagePriceAge", FRESH_SECONDS),
     *large_house("protected", crash_limit="1.1", restart_limit="1.1"),
