@@ -190,12 +190,6 @@ public struct LedgerCommit: Sendable {
   public var events: [StoredEvents]
   /// Small named values of the node.
   public var meta: [String: [UInt8]]
-  /// STORE-2, STORE-4: the store may compress these blocks and defer their index entries, after which the version 1 program cannot open it.
-  public var allowsCompression: Bool = false
-  /// STORE-6: the store may compress runs of blocks, after which the version 2 program cannot open it.
-  public var allowsRuns: Bool = false
-  /// STORE-9: the store may leave out hashes that can be derived, after which the version 4 program cannot open it.
-  public var allowsLeanFormat: Bool = false
 
   public init(
     blocks: [StoredBlock] = [], changes: [RecordChange] = [], certificates: [StoredCertificate] = [],

@@ -73,18 +73,10 @@ public let newestProtocolVersion: ProtocolVersion = 6
 
   // MARK: Ledger
 
-  /// STORE-1, STORE-2: blocks are stored in forms that the version 1 program cannot read.
-  @inlinable public var storesBlocksCompactly: Bool { includes(2) }
-  /// STORE-5: group certificates are journaled, in a record that the version 1 program cannot read.
-  @inlinable public var journalsGroupCertificates: Bool { includes(2) }
-  /// STORE-6: blocks are compressed in runs, which the version 2 program cannot read.
-  @inlinable public var storesBlocksInRuns: Bool { includes(3) }
   /// STORE-7: most blocks of a busy network are stored with the votes of a later one.
   @inlinable public var sharesStoredVotes: Bool { includes(5) }
   /// STORE-8: a stored block has no signing plan, which the version 4 program demands of its peers, and no unused path.
   @inlinable public var omitsSpentData: Bool { includes(5) }
-  /// STORE-9: the ledger leaves out hashes that can be derived, in a format that the version 4 program cannot read.
-  @inlinable public var omitsDerivedHashes: Bool { includes(5) }
 
   // MARK: Keys
 

@@ -158,7 +158,8 @@ extension Replica {
     _ certificate: GroupCertificate, from peer: ValidatorIndex? = nil, into effects: inout [Effect]
   ) {
     guard certifier.keep(certificate) else { return }
-    if journalsCertificates { journal.append(.groupCertificate(certificate), into: &effects) }
+    // STORE-5: a signing round cannot be repeated, so its certificate has to outlast a crash before the next commit.
+    if role.isValidator { journal.append(.groupCertificate(certificate), into: &effects) }
     blocks.attach(certificate)
     // Of a committee without this node: the shares that it had in a former one are of no more use, to anybody.
     if role.isObserver, committee.epoch > 0, certificate.epoch == committee.epoch, let active = system.finalKeys.active,

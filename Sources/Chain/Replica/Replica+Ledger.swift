@@ -61,9 +61,6 @@ extension Replica {
       blocks: stored, certificates: certificates(through: commits.committing), events: events,
       meta: meta)
     commit.changeLists = changes
-    commit.allowsCompression = committee.protocolRules.storesBlocksCompactly
-    commit.allowsRuns = committee.protocolRules.storesBlocksInRuns
-    commit.allowsLeanFormat = committee.protocolRules.omitsDerivedHashes
     effects.append(.commit(commit))
   }
 
@@ -124,8 +121,7 @@ extension Replica {
   /// Nil unless the block is final and executed.
   private func unstored(_ block: Block) -> UnstoredBlock? {
     guard let executed = block.executed, let certificate = block.certificate else { return nil }
-    let certificates = Certificates(
-      storing: certificate, state: block.stateCertificate, of: block.hash, under: committee.protocolRules)
+    let certificates = Certificates(storing: certificate, state: block.stateCertificate, of: block.hash)
     return UnstoredBlock(
       hash: block.hash, proposal: block.proposal, batches: block.batches ?? [], certificates: certificates,
       executed: executed)
@@ -165,9 +161,6 @@ extension Replica {
     stopIfOutdated(into: &effects)
   }
 
-  /// STORE-5: a signing round cannot be repeated, so its certificate has to outlast a crash before the next commit.
-  var journalsCertificates: Bool { role.isValidator && committee.protocolRules.journalsGroupCertificates }
-
   /// They are verified again, since the group's key may have been replaced after they were journaled.
   mutating func restoreCertificates(into effects: inout [Effect]) {
     for certificate in journal.takeRecoveredCertificates() {
@@ -188,7 +181,7 @@ extension Replica {
       }
     }
     records += lanes.journalSnapshot().map(JournalRecord.lane)
-    if journalsCertificates { records += certifier.pending.map(JournalRecord.groupCertificate) }
+    records += certifier.pending.map(JournalRecord.groupCertificate)
     journal.truncate(to: records, into: &effects)
   }
 }

@@ -1,4 +1,4 @@
-// Writes consecutive blocks into a new ledger, compressed as its format allows, and leaves almost no free pages.
+// Writes consecutive blocks into a new ledger, compressed, and leaves almost no free pages.
 
 import Ledger
 import Primitives
@@ -9,17 +9,16 @@ struct BlockCopier {
   static let stepBytes: Int = 8 << 20
 
   private let target: Environment
-  /// Nil if the ledger's format has no such index.
-  private var heights: SortedIndex?
+  private let chain: Digest
   private var places: SortedIndex
   private var waiting: LedgerCommit = LedgerCommit()
   private var waitingBytes: Int = 0
   private var head: LedgerHead?
 
-  init(into target: Environment) throws(StoreError) {
+  init(into target: Environment, chain: Digest) throws(StoreError) {
     self.target = target
-    if try target.read(LMDBStore.indexesBlocks(in:)) { heights = try SortedIndex(of: .heights, in: target) }
-    places = try SortedIndex(of: .transactions, in: target)
+    self.chain = chain
+    places = try SortedIndex(in: target)
   }
 
   /// Of several places of one transaction, the first counts.
@@ -33,7 +32,6 @@ struct BlockCopier {
     waiting.blocks.append(past.block)
     if let events = past.events { waiting.events.append(StoredEvents(height: height, bytes: events)) }
     if let bytes = past.certificate { waiting.certificates.append(StoredCertificate(height: height, bytes: bytes)) }
-    try heights?.add(past.block.hash, StoredHeight(height).wireBytes)
     waitingBytes += past.member.plainBytes
     guard waitingBytes >= Self.stepBytes else { return false }
     try flush()
@@ -42,7 +40,6 @@ struct BlockCopier {
 
   mutating func finish(step: () -> Void) throws(StoreError) {
     try flush()
-    try heights?.finish(step: step)
     try places.finish(step: step)
   }
 
@@ -50,7 +47,7 @@ struct BlockCopier {
     guard let first = waiting.blocks.first, let last = waiting.blocks.last.map(LedgerHead.init(of:)) else { return }
     try waiting.check(after: head)
     try target.write { (transaction) throws(StoreError) in
-      try LMDBStore.writeBlocks(of: waiting, after: head, in: transaction)
+      try LMDBStore.writeBlocks(of: waiting, after: head, chain: chain, in: transaction)
       try transaction.put(.certificates, waiting.certificates.map { ($0.height.keyBytes, $0.bytes) }, .append)
       try transaction.put(.meta, LMDBStore.Key.head, last.wireBytes)
       if head == nil { try transaction.put(.meta, LMDBStore.Key.first, StoredHeight(first.height).wireBytes) }
@@ -59,20 +56,19 @@ struct BlockCopier {
   }
 }
 
-/// Fills a table whose keys are hashes. In the order of the blocks, each transaction would rewrite most of the table and leave
+/// Fills the index of transactions, whose keys are hashes. In the order of the blocks, each transaction would rewrite most of the table and leave
 /// as many pages free. So the entries wait in a scratch file, by the first byte of their key, and are written in order.
 private struct SortedIndex {
   /// Entries are first written this much longer, so that pages keep a sixth free. Full pages would all split at once.
   private static let padding: [UInt8] = Array(repeating: 0, count: 12)
 
-  private let table: Schema
   private let target: Environment
   private let scratch: ArchiveFile
   private var buckets: [[UInt8]] = Array(repeating: [], count: 256)
   private var entryBytes: Int = 1
 
-  init(of table: Schema, in target: Environment) throws(StoreError) {
-    (self.table, self.target) = (table, target)
+  init(in target: Environment) throws(StoreError) {
+    self.target = target
     scratch = try ArchiveFile.create(target.path + ".sorting")
     PosixFile.remove(target.path + ".sorting")
   }
@@ -92,8 +88,8 @@ private struct SortedIndex {
     var entries: [(key: [UInt8], value: [UInt8])] = []
     func write() throws(StoreError) {
       try target.write { (transaction) throws(StoreError) in
-        try transaction.put(table, entries.map { ($0.key, $0.value + Self.padding) }, .append)
-        try transaction.put(table, entries, .replace)
+        try transaction.put(.transactions, entries.map { ($0.key, $0.value + Self.padding) }, .append)
+        try transaction.put(.transactions, entries, .replace)
       }
       entries = []
       step()

@@ -25,7 +25,8 @@ package struct BlockRun: Sendable {
   private static let batchHeaderBytes: Int = 42
   private static let hashBytes: Int = 32
 
-  /// STORE-9: begins a run without derived hashes, and is followed by the chain ID. No block is this long.
+  /// STORE-9: begins a run without derived hashes, and is followed by the chain ID. A run of format 3 begins with a
+  /// block's length instead, and no block is this long.
   private static let leanMarker: [UInt8] = [0xff, 0xff, 0xff, 0xff]
 
   /// Each block as `withoutHashes` left it.
@@ -33,19 +34,17 @@ package struct BlockRun: Sendable {
   private var events: [[UInt8]?] = []
   let plainBytes: Int
 
-  /// Nil if the members are too large. With `leanChain`, the ID of their chain, the run is of ledger format 4.
+  /// Nil if the members are too large. `chain` is the ID of their chain, from which hashes are derived.
   /// `isThorough` saves a few percent more, in twenty times the time.
-  package static func compress(_ members: ArraySlice<Member>, leanChain: Digest? = nil, isThorough: Bool = false)
-    -> [UInt8]?
-  {
+  package static func compress(_ members: ArraySlice<Member>, chain: Digest, isThorough: Bool = false) -> [UInt8]? {
     var writer = WireWriter(capacity: members.reduce(0) { $0 + $1.plainBytes })
-    var derived: DerivedHashes? = leanChain.map { DerivedHashes(.omit, chain: $0) }
-    if let leanChain { writer.write(raw: leanMarker + leanChain.bytes) }
+    var derived: DerivedHashes = DerivedHashes(.omit, chain: chain)
+    writer.write(raw: leanMarker + chain.bytes)
     for member in members {
       var block: StoredBlock = member.block
       var events: [UInt8] = member.events ?? []
-      derived?.convert(&block)
-      derived?.convert(events: &events)
+      derived.convert(&block)
+      derived.convert(events: &events)
       writer.write(bytes: withoutHashes(block))
       writer.write(member.events != nil)
       writer.write(bytes: events)

@@ -33,20 +33,17 @@ struct BlockTable {
   /// Whether a key of the table is a block's, and not that of a block's end.
   static func isBlockKey(_ key: [UInt8]) -> Bool { key.count == 8 }
 
-  /// Stores consecutive blocks, each packed if that is allowed and makes it smaller. Returns whether any was packed.
-  func put(_ blocks: [(block: StoredBlock, mayPack: Bool)]) throws(StoreError) -> Bool {
-    var isAnyPacked: Bool = false
+  /// Stores consecutive blocks, each packed if that is allowed and makes it smaller.
+  func put(_ blocks: [(block: StoredBlock, mayPack: Bool)]) throws(StoreError) {
     for start in stride(from: 0, to: blocks.count, by: Self.encodedAtOnce) {
       var entries: [(key: [UInt8], value: [UInt8])] = []
       for (block, mayPack) in blocks[start...].prefix(Self.encodedAtOnce) {
         let plain: [UInt8] = block.wireBytes
         let packed: [UInt8]? = mayPack ? Self.pack(plain) : nil
         entries += packed.map { Self.entries(packed: $0, at: block.height) } ?? [(block.height.keyBytes, plain)]
-        isAnyPacked = isAnyPacked || packed != nil
       }
       try transaction.put(.blocks, entries, .append)
     }
-    return isAnyPacked
   }
 
   private static func entries(packed: [UInt8], at height: Height) -> [(key: [UInt8], value: [UInt8])] {

@@ -32,9 +32,9 @@ private enum HistoryFrame {
   private static let marker: [UInt8] = Array(repeating: 0xff, count: 8)
 
   /// One frame, or one for each block if they are too large for a run.
-  static func encode(_ blocks: [PastBlock], leanChain: Digest?) -> [UInt8] {
+  static func encode(_ blocks: [PastBlock], chain: Digest) -> [UInt8] {
     var file = WireWriter()
-    if let run = BlockRun.compress(blocks.map(\.member)[...], leanChain: leanChain) {
+    if let run = BlockRun.compress(blocks.map(\.member)[...], chain: chain) {
       var frame = WireWriter()
       frame.write(raw: marker)
       frame.write(UInt32(blocks.count))
@@ -85,8 +85,6 @@ public enum HistoryFile {
   public static func write(
     _ heights: ClosedRange<Height>, of store: LMDBStore, to path: String, progress: (Height) -> Void = { _ in }
   ) throws(StoreError) -> HistoryPart {
-    // A backup must be readable by every release that can read its ledger.
-    let leanChain: Digest? = try store.environment.read(LMDBStore.leanChain(in:))
     let file = try PosixFile.create(path)
     var (end, runBytes, unsynced) = (0, 0, 0)
     var run: [PastBlock] = []
@@ -97,7 +95,7 @@ public enum HistoryFile {
       runBytes += past.member.plainBytes
       let isLast = height == heights.upperBound
       guard run.count == HistoryFrame.blocksMax || runBytes >= HistoryFrame.bytesEnough || isLast else { continue }
-      let frame = HistoryFrame.encode(run, leanChain: leanChain)
+      let frame = HistoryFrame.encode(run, chain: store.chain)
       try file.write(frame, at: end)
       digest.update(frame)
       (end, unsynced, run, runBytes) = (end + frame.count, unsynced + runBytes, [], 0)

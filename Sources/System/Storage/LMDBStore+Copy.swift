@@ -47,14 +47,12 @@ extension LMDBStore {
       guard let head = try head(in: view), let oldest = try self.first(in: view) else { return }
       let first = min(max(first, history.first?.part.first ?? oldest), head.height)
       let total = head.height - first + 1
-      // The format decides how blocks are compressed, and index entries that wait (STORE-4) take no room in the copy either.
-      try copy.environment.write { (target) throws(StoreError) in
-        for key in [Key.format, Key.unindexed] {
-          if let value = try view.get(.meta, key) { try target.put(.meta, key, value) }
-        }
+      // Index entries that wait (STORE-4) take no room in the copy either.
+      if let value = try view.get(.meta, Key.unindexed) {
+        try copy.environment.write { (target) throws(StoreError) in try target.put(.meta, Key.unindexed, value) }
       }
       let unindexed = try TransactionIndex.unindexedHeight(in: view) ?? .max
-      var copier = try BlockCopier(into: copy.environment)
+      var copier = try BlockCopier(into: copy.environment, chain: chain)
       func add(_ past: PastBlock) throws(StoreError) {
         let height = past.block.height
         guard height >= first else { return }

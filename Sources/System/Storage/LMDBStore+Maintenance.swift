@@ -33,7 +33,7 @@ extension LMDBStore {
   /// begins after this.
   public func reserve(_ bytes: Int) throws(StoreError) { try environment.reserve(bytes) }
 
-  /// Walks the whole file: the structure of its pages, every checksum, every block under its height and hash and following
+  /// Walks the whole file: the structure of its pages, every checksum, every block under its height and following
   /// the one before, every transaction in its block, and the state root, recomputed from the records, against the head's.
   ///
   /// Throws `damaged` with the first entry that is wrong. `progress` is called every few thousand entries with the number
@@ -52,7 +52,7 @@ extension LMDBStore {
       var found = LedgerVerification()
       found.head = try head(in: transaction)
       found.firstHeight = try first(in: transaction)
-      for table in [Schema.meta, .notes] {
+      for table in [Schema.meta, .notes, .heights] {
         try transaction.walk(table) { (_, _) throws(StoreError) in
           step()
           return true
@@ -86,13 +86,9 @@ extension LMDBStore {
     let unindexed: Height = try TransactionIndex.unindexedHeight(in: transaction) ?? .max
     var deferred: Set<Digest> = []
     let oldest = found.firstHeight ?? 0
-    let isIndexed: Bool = try Self.indexesBlocks(in: transaction)
     func check(_ height: Height, under key: [UInt8]) throws(StoreError) {
       guard height == next, let block = try block(at: height, in: transaction), block.height == height else {
         throw Schema.blocks.damage(at: key, in: path, "holds the wrong block")
-      }
-      if isIndexed, try transaction.get(StoredHeight.self, .heights, block.hash.bytes)?.height != height {
-        throw Schema.heights.damage(at: block.hash.bytes, in: path, "does not point to block \(height)")
       }
       for hash in block.transactions {
         let place: TransactionPlace? = try self.place(of: hash, in: transaction)
@@ -138,15 +134,6 @@ extension LMDBStore {
   ) throws(StoreError) {
     // Pruning a damaged block leaves its entries behind, which lookups ignore.
     let first = found.firstHeight ?? 0
-    var blocks = 0
-    try transaction.walk(.heights) { (key, value) throws(StoreError) in
-      if try transaction.decode(StoredHeight.self, from: value, of: .heights, key).height >= first { blocks += 1 }
-      step()
-      return true
-    }
-    if blocks != found.blocks, try Self.indexesBlocks(in: transaction) {
-      throw Schema.heights.damage(at: [], in: path, "points to a missing block")
-    }
     try transaction.walk(.transactions) { (key, _) throws(StoreError) in
       guard let hash = Digest(key), let place = try place(of: hash, in: transaction),
         let head = found.head, place.height <= head.height

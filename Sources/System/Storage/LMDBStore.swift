@@ -10,18 +10,11 @@ public final class LMDBStore: LedgerStore {
   /// Whether the file must exist.
   public enum Opening: Sendable { case existing, new, either }
 
-  /// Version of the tables and encodings in the file.
-  static let format: Height = 1
-  /// The format of a file from its first packed block (`BlockTable`) or deferred index entry (`TransactionIndex`) on.
-  static let packedFormat: Height = 2
-  /// The format of a file from its first run (`RunTable`) on.
-  static let runFormat: Height = 3
-  /// STORE-9: the format of a file whose new runs omit derived hashes, and whose new blocks are not indexed by hash.
-  static let leanFormat: Height = 4
-  /// STORE-2: only a block that follows a pause is packed, so that a busy node spends no time on it.
-  private static let packingPause: Timestamp = 50 * Duration64.millisecond
-  /// The same where the block will enter a run. At this pace or faster that takes only seconds.
-  private static let packingPauseBeforeRun: Timestamp = 250 * Duration64.millisecond
+  /// The version of the tables and encodings that this program writes. Each format only adds to the one before it, so a file
+  /// of an earlier one is read as it is, and gets this number when it is opened for writing.
+  private static let format: Height = 4
+  /// STORE-2: only a block that follows a pause is packed. At this pace or faster it enters a run within seconds anyway.
+  private static let packingPause: Timestamp = 250 * Duration64.millisecond
   public static let fileName = "ledger.mdb"
 
   /// The data file.
@@ -124,12 +117,12 @@ public final class LMDBStore: LedgerStore {
   /// Closes the file; everything after this throws `closed`. The directory stays locked until the store is released.
   public func close() { environment.close() }
 
-  /// Marks a new file as this chain's, or checks that it is.
+  /// Marks a new file as this chain's, or checks that it is, and gives it this program's format.
   private func claim() throws(StoreError) {
     try environment.write { (transaction) throws(StoreError) in
-      if try isClaimed(in: transaction) { return }
-      try transaction.put(.meta, Key.format, StoredHeight(Self.format).wireBytes)
-      try transaction.put(.meta, Key.chain, chain.wireBytes)
+      if try !isClaimed(in: transaction) { try transaction.put(.meta, Key.chain, chain.wireBytes) }
+      let format: [UInt8] = StoredHeight(Self.format).wireBytes
+      if try transaction.get(.meta, Key.format) != format { try transaction.put(.meta, Key.format, format) }
     }
   }
 
@@ -143,7 +136,7 @@ public final class LMDBStore: LedgerStore {
       }
       return false
     }
-    guard (Self.format...Self.leanFormat).contains(where: { StoredHeight($0).wireBytes == format }) else {
+    guard (1...Self.format).contains(where: { StoredHeight($0).wireBytes == format }) else {
       throw StoreError(
         .otherFormat, "\(path) has a format that this program does not know.",
         advice: "Start the version that wrote it, or upgrade as its release notes say.")
@@ -175,14 +168,10 @@ extension LMDBStore {
 
   public func commit(_ commit: LedgerCommit, cutOffs: [StoredCutOff]) throws(StoreError) {
     let changes: ChangeOrder = ChangeOrder(commit.changeLists)
-    try index.commit(commit.blocks, mayDefer: commit.allowsCompression) { (transaction) throws(StoreError) in
+    try index.commit(commit.blocks) { (transaction) throws(StoreError) in
       let head = try self.head(in: transaction)
       try commit.check(after: head)
-      try Self.writeBlocks(of: commit, after: head, in: transaction)
-      if try Self.indexesBlocks(in: transaction) {
-        let heights = commit.blocks.map { (key: $0.hash.bytes, value: StoredHeight($0.height).wireBytes) }
-        try transaction.put(.heights, heights, .replace)
-      }
+      try Self.writeBlocks(of: commit, after: head, chain: chain, in: transaction)
       if let last = commit.blocks.last {
         try transaction.put(.meta, Key.head, LedgerHead(of: last).wireBytes)
         if head == nil { try transaction.put(.meta, Key.first, StoredHeight(commit.blocks[0].height).wireBytes) }
@@ -201,45 +190,23 @@ extension LMDBStore {
   /// Reads now what the first commit or lookup of a transaction would otherwise have to read.
   public func prepareIndex() throws(StoreError) { try index.prepare() }
 
-  static func format(in transaction: Transaction) throws(StoreError) -> Height {
-    try transaction.get(StoredHeight.self, .meta, Key.format)?.height ?? format
-  }
-
-  static func raiseFormat(to needed: Height, in transaction: Transaction) throws(StoreError) {
-    if try format(in: transaction) < needed { try transaction.put(.meta, Key.format, StoredHeight(needed).wireBytes) }
-  }
-
-  /// The chain ID, from which runs derive hashes; nil in a file of an earlier format than 4.
-  static func leanChain(in transaction: Transaction) throws(StoreError) -> Digest? {
-    try format(in: transaction) >= leanFormat ? transaction.get(Digest.self, .meta, Key.chain) : nil
-  }
-
-  /// Whether every block has an entry under its hash. Only earlier releases look blocks up that way.
-  static func indexesBlocks(in transaction: Transaction) throws(StoreError) -> Bool {
-    try format(in: transaction) < leanFormat
-  }
-
-  /// With their events. Blocks that a restore adds to a compressed ledger are compressed too.
+  /// With their events.
   static func writeBlocks(
-    of commit: LedgerCommit, after head: LedgerHead?, in transaction: Transaction
+    of commit: LedgerCommit, after head: LedgerHead?, chain: Digest, in transaction: Transaction
   ) throws(StoreError) {
-    if commit.allowsLeanFormat { try raiseFormat(to: leanFormat, in: transaction) }
-    let format = try format(in: transaction)
-    let makesRuns: Bool = commit.allowsRuns || format >= runFormat
     var events = Dictionary(commit.events.map { ($0.height, $0.bytes) }) { _, last in last }
     let new = commit.blocks.map { BlockRun.Member(block: $0, events: events.removeValue(forKey: $0.height)) }
-    let single = makesRuns ? try RunTable(transaction: transaction).add(new) : new[...]
+    let single = try RunTable(transaction: transaction).add(new, chain: chain)
     // Blocks that follow a run in one commit show that the node is busy.
     var before: Timestamp = single.count == new.count ? head?.timestamp ?? .max : .max
-    let pause: Timestamp = makesRuns ? packingPauseBeforeRun : packingPause
     var blocks: [(block: StoredBlock, mayPack: Bool)] = []
     for member in single {
-      let followsPause = member.block.timestamp.subtracting(before) ?? 0 >= pause
-      blocks.append((member.block, (commit.allowsCompression || format >= packedFormat) && followsPause))
+      let followsPause = member.block.timestamp.subtracting(before) ?? 0 >= packingPause
+      blocks.append((member.block, followsPause))
       before = member.block.timestamp
       events[member.block.height] = member.events
     }
-    if try BlockTable(transaction: transaction).put(blocks) { try raiseFormat(to: packedFormat, in: transaction) }
+    try BlockTable(transaction: transaction).put(blocks)
     try transaction.put(.events, events.sorted { $0.key < $1.key }.map { ($0.key.keyBytes, $0.value) }, .append)
   }
 
@@ -284,6 +251,7 @@ extension LMDBStore {
       return nil
     }
     try BlockTable(transaction: transaction).remove(at: height)
+    // Only a block that was stored before format 4 has such an entry.
     try transaction.remove(.heights, block.hash.bytes)
     return block
   }
@@ -297,17 +265,6 @@ extension LMDBStore {
 
   public func block(at height: Height) throws(StoreError) -> StoredBlock? {
     try environment.read { (transaction) throws(StoreError) in try keptBlock(at: height, in: transaction) }
-  }
-
-  /// Reads the index that the formats before 4 keep for their releases. Nil for a block that was stored under format 4.
-  package func height(of block: Digest) throws(StoreError) -> Height? {
-    try environment.read { (transaction) throws(StoreError) -> Height? in
-      guard let height = try transaction.get(StoredHeight.self, .heights, block.bytes)?.height else {
-        try transaction.checkNeighbours(.heights, of: block.bytes)
-        return nil
-      }
-      return try keeps(height, in: transaction) ? height : nil
-    }
   }
 
   public func place(of transaction: Digest) throws(StoreError) -> TransactionPlace? {

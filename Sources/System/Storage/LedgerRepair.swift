@@ -76,8 +76,7 @@ public struct LedgerRepair {
       guard found.isKept else { return }
       if found.block == nil {
         for old in try transaction.keys(.blocks, at: block.height) { try transaction.remove(.blocks, old) }
-        let mayPack = try LMDBStore.format(in: transaction) >= LMDBStore.packedFormat
-        _ = try BlockTable(transaction: transaction).put([(block, mayPack)])
+        try BlockTable(transaction: transaction).put([(block, mayPack: true)])
         try transaction.put(.transactions, places, .unlessPresent)
       }
       if found.block == nil || !found.hasEvents { try Self.set(.events, key, events, in: transaction) }

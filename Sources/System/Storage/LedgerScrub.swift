@@ -1,4 +1,4 @@
-// SCRUB-2: one pass over a ledger that is in use. It notes damage in the store's log, and rebuilds the indices by hash.
+// SCRUB-2: one pass over a ledger that is in use. It notes damage in the store's log, and rebuilds the index of transactions.
 
 public import Ledger
 import Primitives
@@ -68,16 +68,10 @@ public struct LedgerScrub {
     last = try store.head()?.height ?? 0
   }
 
-  /// What the indices lack of the block at `height`, in the block's order.
+  /// What the index lacks of the block at `height`, in the block's order.
   private func missingEntries(in view: Transaction) throws(StoreError) -> [Entry] {
     guard let block = try LedgerRepair(store).inspect(height, in: view).block else { return [] }
     var missing: [Entry] = []
-    let own = StoredHeight(height).wireBytes
-    if try LMDBStore.indexesBlocks(in: view),
-      try unlessDamaged({ () throws(StoreError) in try view.get(.heights, block.hash.bytes) }) != own
-    {
-      missing.append((.heights, block.hash.bytes, own))
-    }
     // An entry may be absent because it waits in memory, or because the transaction repeats one of a pruned block.
     let unindexed = try TransactionIndex.unindexedHeight(in: view) ?? .max
     let mustExist = try store.first(in: view) == 0 && height < unindexed

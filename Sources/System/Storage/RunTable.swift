@@ -46,19 +46,18 @@ struct RunTable {
 
   /// Makes runs of the new blocks and of those before them that are in none. Returns the blocks that are still too few for a
   /// run, which the caller stores one by one.
-  func add(_ new: [BlockRun.Member]) throws(StoreError) -> ArraySlice<BlockRun.Member> {
+  func add(_ new: [BlockRun.Member], chain: Digest) throws(StoreError) -> ArraySlice<BlockRun.Member> {
     guard let next = new.first?.block.height else { return [] }
     let (single, stored) = try singleBlocks(below: next)
     guard single.count + new.count >= Self.blocksMax || new.reduce(stored, { $0 + $1.plainBytes }) >= Self.bytesMin
     else { return new[...] }
     var rest = (try takeOut(single) + new)[...]
     var oversized: [BlockRun.Member] = []
-    let leanChain: Digest? = try LMDBStore.leanChain(in: transaction)
     while let count = Self.runLength(of: rest) {
       let members = rest.prefix(count)
       rest = rest.dropFirst(count)
-      let isThorough: Bool = leanChain != nil && Self.isIdle(members, newBlocks: new.count)
-      guard let frame = BlockRun.compress(members, leanChain: leanChain, isThorough: isThorough),
+      let isThorough: Bool = Self.isIdle(members, newBlocks: new.count)
+      guard let frame = BlockRun.compress(members, chain: chain, isThorough: isThorough),
         let last = members.last?.block.height
       else {
         oversized += members
@@ -69,7 +68,6 @@ struct RunTable {
         (key: span.key(piece: $0 / Self.pieceBytes), value: Array(frame[$0...].prefix(Self.pieceBytes)))
       }
       try transaction.put(.blocks, pieces, .append)
-      try LMDBStore.raiseFormat(to: LMDBStore.runFormat, in: transaction)
     }
     return oversized + rest
   }

@@ -298,7 +298,7 @@ enum Schema: Int, CaseIterable {
   case meta
   /// Height (8 bytes, big-endian) to block: see `BlockTable` and `RunTable`.
   case blocks
-  /// Block hash to height. A file of format 4 has only the entries from before it was raised to that.
+  /// Block hash to height, for blocks that were stored before format 4. Nothing reads or adds entries, and pruning removes them.
   case heights
   /// Transaction hash to height and index: see `TransactionIndex`.
   case transactions

@@ -17,7 +17,7 @@ final class TransactionIndex: Sendable {
   private struct Sweep {
     /// The bucket that is written next, which is the one that has waited longest.
     var next: Int = 0
-    /// For each bucket, the first block whose entries it may hold. Empty while every entry is written with its block.
+    /// For each bucket, the first block whose entries it may hold. Empty while the table has every entry.
     var firstHeights: [Height] = []
     /// Weight of the blocks for which no bucket has been written yet.
     var owed: Int = 0
@@ -77,18 +77,10 @@ final class TransactionIndex: Sendable {
 
   // MARK: Writing
 
-  /// Runs `body` in one write transaction, which also indexes `blocks`. `mayDefer`: the ledger's format allows entries to wait.
-  func commit(
-    _ blocks: [StoredBlock], mayDefer: Bool, with body: (Transaction) throws(StoreError) -> Void
-  ) throws(StoreError) {
+  /// Runs `body` in one write transaction, which also indexes `blocks`.
+  func commit(_ blocks: [StoredBlock], with body: (Transaction) throws(StoreError) -> Void) throws(StoreError) {
     guard let first = blocks.first?.height, let last = blocks.last?.height else { return try environment.write(body) }
     try withSweep { (sweep) throws(StoreError) in
-      guard mayDefer || !sweep.firstHeights.isEmpty else {
-        return try environment.write { (transaction) throws(StoreError) in
-          try body(transaction)
-          try Self.write(blocks.flatMap(Self.entries(of:)), in: transaction)
-        }
-      }
       var after: Sweep = sweep
       if after.firstHeights.isEmpty { after.firstHeights = Array(repeating: first, count: Self.bucketCount) }
       let due: [Int] = Self.advance(&after, by: blocks.reduce(0) { $0 + Self.weight(of: $1) }, through: last)
@@ -102,7 +94,6 @@ final class TransactionIndex: Sendable {
             try Self.write(bucket.sorted { $0.key.words.0 < $1.key.words.0 }, in: transaction)
           }
           try transaction.put(.meta, LMDBStore.Key.unindexed, StoredHeight(after.firstHeights[after.next]).wireBytes)
-          if sweep.firstHeights.isEmpty { try LMDBStore.raiseFormat(to: LMDBStore.packedFormat, in: transaction) }
         }
       } catch {
         buckets.withLock { buckets in for hash in added { buckets[Self.bucket(of: hash)][hash] = nil } }

@@ -72,6 +72,18 @@ final class Scratch {
 
 func digest(_ number: Int) -> Digest { Blake2b.hash(Array("test \(number)".utf8)) }
 
+/// Bytes that keep their size when a block is compressed.
+func noise(_ count: Int, seed: UInt64) -> [UInt8] {
+  var random = SeededRandom(seed: seed)
+  return (0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+}
+
+/// A transaction whose index entry is among the first that a ledger writes, since its hash begins with zero (STORE-4).
+func earlyDigest(_ number: Int) -> Digest {
+  let words = digest(number).words
+  return Digest(words: (words.0 >> 8, words.1, words.2, words.3))
+}
+
 func storedBlock(_ height: Height, transactions: [Digest] = [], stateRoot: Digest = .zero) -> StoredBlock {
   StoredBlock(
     height: height, hash: digest(Int(height)), timestamp: Timestamp(height) * 7, stateRoot: stateRoot,

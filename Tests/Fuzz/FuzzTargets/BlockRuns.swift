@@ -15,11 +15,11 @@ extension FuzzTarget {
     let members = (0..<count).compactMap { index in
       run.block(at: index).map { BlockRun.Member(block: $0, events: run.events(at: index)) }
     }
-    for chain in [nil, Market.chain] { _ = packed(members, leanChain: chain) }
+    _ = packed(members)
   }
 
-  static func packed(_ members: [BlockRun.Member], leanChain: Digest? = nil) -> [UInt8] {
-    guard let frame = BlockRun.compress(members[...], leanChain: leanChain),
+  static func packed(_ members: [BlockRun.Member]) -> [UInt8] {
+    guard let frame = BlockRun.compress(members[...], chain: Market.chain),
       let run = BlockRun(frame: frame, count: members.count)
     else {
       preconditionFailure("block-run: a new run cannot be read")
@@ -37,11 +37,10 @@ extension FuzzTarget {
       var bare = block
       (bare.batches, bare.proposal, bare.certificates, bare.receiptsProof) = ([], [], [], [])
       let members = [BlockRun.Member(block: block, events: [1]), BlockRun.Member(block: bare, events: nil)]
-      return [nil, Market.chain].flatMap { chain -> [[UInt8]] in
-        let frame = packed(members, leanChain: chain)
-        let plain = zstd(1 << 20) { ZSTD_decompress($0, $1, frame, frame.count) }
-        return [[2, 1] + frame, [2, 0] + plain]
-      }
+      let frame = packed(members)
+      let plain = zstd(1 << 20) { ZSTD_decompress($0, $1, frame, frame.count) }
+      // A run of ledger format 3 lacks the marker and the chain ID.
+      return [[2, 1] + frame, [2, 0] + plain, [2, 0] + plain.dropFirst(4 + 32)]
     }
   }
 

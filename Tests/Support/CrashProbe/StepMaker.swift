@@ -34,10 +34,6 @@ struct StepMaker {
 
   private mutating func commit(blocks: Int, changes: Int) -> LedgerCommit {
     var commit = LedgerCommit()
-    // STORE-4: the first blocks are indexed at once, and the entries of later ones wait in memory.
-    commit.allowsCompression = height >= 6
-    commit.allowsRuns = height >= 8
-    commit.allowsLeanFormat = height >= 16
     for _ in 0..<changes {
       let value = below(4) == 0 ? nil : bytes(below(8) == 0 ? 3000 + below(6000) : below(300))
       commit.changes.append(RecordChange(table: TableID(UInt8(below(3))), key: [UInt8(below(200)), 1], value: value))
@@ -45,7 +41,7 @@ struct StepMaker {
     tree.update(commit.changes)
     for _ in 0..<blocks {
       // A start may give a deferred repetition the place that pruning took from it, so those stay within their block.
-      let salt: [UInt8] = commit.allowsCompression ? [UInt8(truncatingIfNeeded: height)] : []
+      let salt: [UInt8] = [UInt8(truncatingIfNeeded: height)]
       let hashes = (0..<below(6)).map { _ in Blake2b.hash(bytes(1) + salt) }
       // STORE-6: enough to make a run of this block and those before it.
       let bulk = height == 9 || height == 16 ? [[UInt8](repeating: 7, count: 256 << 10)] : []

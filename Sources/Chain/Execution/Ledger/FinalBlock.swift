@@ -62,8 +62,8 @@ public struct Certificates: Sendable, WireCodable {
   }
 
   /// STORE-1: a block's own state certificate proves its order too, and is then the only one that a ledger keeps.
-  public init(storing final: Certificate, state: Certificate?, of block: Digest, under rules: ProtocolRules) {
-    if rules.storesBlocksCompactly, let state, state.kind == .state, state.block == block {
+  public init(storing final: Certificate, state: Certificate?, of block: Digest) {
+    if let state, state.kind == .state, state.block == block {
       self.init(final: state, state: nil)
     } else {
       self.init(final: final, state: state)

@@ -28,10 +28,7 @@ func storedRuns() -> String? {
 
 private func difference(from blocks: [StoredBlock], in store: LMDBStore) throws -> String? {
   for start in stride(from: 0, to: blocks.count, by: 9) {
-    var commit = LedgerCommit(blocks: Array(blocks[start...].prefix(9)))
-    (commit.allowsCompression, commit.allowsRuns) = (true, true)
-    commit.allowsLeanFormat = true
-    try store.commit(commit)
+    try store.commit(LedgerCommit(blocks: Array(blocks[start...].prefix(9))))
   }
   for block in blocks {
     try store.prune(below: block.height, limit: 1)

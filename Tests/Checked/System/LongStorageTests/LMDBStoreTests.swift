@@ -24,8 +24,8 @@ import Testing
       let store = try open()
       // Tables of more than one level, values with pages of their own, and free pages.
       for height in 0..<150 as Range<Height> {
-        var block = storedBlock(height, transactions: (0..<4).map { digest(Int(height) * 4 + $0) })
-        block.batches = [[UInt8](repeating: 7, count: height.isMultiple(of: 10) ? 9000 : 50)]
+        var block = storedBlock(height, transactions: (0..<4).map { earlyDigest(Int(height) * 4 + $0) })
+        block.batches = [noise(height.isMultiple(of: 10) ? 9000 : 50, seed: height)]
         try store.commit(LedgerCommit(blocks: [block]))
       }
       try store.prune(below: 40, limit: 100)

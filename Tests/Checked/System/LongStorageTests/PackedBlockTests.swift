@@ -11,50 +11,44 @@ import Testing
 
   func open(_ name: String) throws -> LMDBStore { try LMDBStore(path: "\(scratch.path)/\(name)", chain: digest(0)) }
 
-  /// Blocks `pause` apart, each with `noise(height)` random bytes and 3,000 zeros.
-  func fill(
-    _ store: LMDBStore, count: Height, pause: Timestamp = Duration64.second, compressed: Bool = true,
-    noise: (Height) -> Int
-  ) throws -> [StoredBlock] {
-    var random = SeededRandom(seed: 1)
-    let blocks = (0..<count).map { height in
-      var block = storedBlock(height, transactions: [digest(5000 + Int(height))], stateRoot: StateTree().root)
-      block.timestamp = Timestamp(height) * pause
-      block.batches = [
-        (0..<noise(height)).map { _ in UInt8(truncatingIfNeeded: random.next()) }, Array(repeating: 0, count: 3000),
-      ]
-      return block
-    }
-    var commit = LedgerCommit(blocks: blocks)
-    commit.allowsCompression = compressed
-    try store.commit(commit)
-    return blocks
+  /// With `size` random bytes and 3,000 zeros.
+  func block(_ height: Height, size: Int, pause: Timestamp = Duration64.second) -> StoredBlock {
+    var block = storedBlock(height, transactions: [digest(5000 + Int(height))], stateRoot: StateTree().root)
+    block.timestamp = Timestamp(height) * pause
+    block.batches = [noise(size, seed: height), Array(repeating: 0, count: 3000)]
+    return block
   }
 
+  /// The ledger never holds enough blocks for a run.
   @Test func store2_blocksOfEverySizeAreReadCopiedAndPruned() throws {
     let store = try open("ledger")
-    // Byte by byte across the first page's end, then in steps beyond the largest block that is packed.
-    let blocks = try fill(store, count: 500) { $0 < 350 ? 3700 + Int($0) : Int($0 - 350) * 467 }
-    try store.copy(to: scratch.path + "/part", blocksFrom: 100)
-    #expect(try store.verify().blocks == 500)
-    #expect(try blocks.allSatisfy { try store.block(at: $0.height) == $0 })
-    try store.prune(below: 360, limit: 1000)
-    #expect(try store.verify().blocks == 140)
-    let part = try open("part")
-    #expect(try part.verify().blocks == 400)
-    #expect(try blocks[100...].allSatisfy { try part.block(at: $0.height) == $0 })
+    var previous = block(0, size: 0)
+    try store.commit(LedgerCommit(blocks: [previous]))
+    for height in 1..<500 as Range<Height> {
+      // Byte by byte across the first page's end, then in steps beyond the largest block that is packed.
+      let new = block(height, size: height < 350 ? 3700 + Int(height) : Int(height - 350) * 467)
+      try store.commit(LedgerCommit(blocks: [new]))
+      try store.prune(below: previous.height, limit: 1)
+      try #require(try store.verify().blocks == 2 && store.block(at: height) == new)
+      if height.isMultiple(of: 10) {
+        try store.copy(to: scratch.path + "/part\(height)", blocksFrom: 0)
+        let part = try open("part\(height)")
+        #expect(try part.verify().blocks == 2 && part.block(at: height) == new)
+        #expect(try part.block(at: previous.height) == previous)
+      }
+      previous = new
+    }
   }
 
   @Test func store2_aBlockJustOverAPageDoesNotTakeTwo() throws {
     let store = try open("ledger")
-    _ = try fill(store, count: 400) { _ in 4200 }
-    #expect(try store.copySize(blocksFrom: 0) < 400 * 5000)
+    try store.commit(LedgerCommit(blocks: (0..<30).map { block($0, size: 4200) }))
+    #expect(try store.copySize(blocksFrom: 0) < 30 * 5000)
   }
 
-  @Test(arguments: [(Duration64.second, false), (Duration64.millisecond, true)])
-  func store2_version1AndBusyChainsAreStoredPlainly(pause: Timestamp, compressed: Bool) throws {
+  @Test func store2_busyChainsAreStoredPlainly() throws {
     let store = try open("ledger")
-    _ = try fill(store, count: 100, pause: pause, compressed: compressed) { _ in 2000 }
-    #expect(try store.copySize(blocksFrom: 0) > 100 * 8192)
+    try store.commit(LedgerCommit(blocks: (0..<30).map { block($0, size: 2000, pause: Duration64.millisecond) }))
+    #expect(try store.copySize(blocksFrom: 0) > 30 * 8192)
   }
 }

@@ -38,11 +38,10 @@ extension NetworkTests {
     private func open() throws -> LMDBStore { try LMDBStore(path: folder.path("state"), chain: .zero) }
 
     /// Writes a ledger whose index entries still wait, and opens it with this page of the first large value unreadable.
-    private func openSpoiled(blocks: Range<Height>, inRuns: Bool, page: Int) throws -> LMDBStore {
+    private func openSpoiled(blocks: Range<Height>, page: Int) throws -> LMDBStore {
       var commit = LedgerCommit()
       commit.blocks = blocks.map(Self.block)
       commit.events = blocks.map { StoredEvents(height: $0, bytes: [1]) }
-      (commit.allowsCompression, commit.allowsRuns) = (true, inRuns)
       try open().commit(commit)
       let pages = try LedgerPages(folder.path("state/ledger.mdb")).all(.largeValue, of: "blocks")
       try disk.failReads(of: "state/ledger.mdb", at: pages[page])
@@ -56,7 +55,7 @@ extension NetworkTests {
 
     @Test func scrub6_theBlocksOfARunDoNotEachWaitForTheSector() throws {
       defer { tearDown() }
-      let store = try openSpoiled(blocks: 0..<64, inRuns: true, page: 0)
+      let store = try openSpoiled(blocks: 0..<64, page: 0)
       let failedBefore = disk.failedReads
       for height in Height(0)..<16 { #expect(throws: StoreError.self) { try store.block(at: height) } }
       #expect(disk.failedReads - failedBefore < 16)
@@ -65,7 +64,7 @@ extension NetworkTests {
     @Test(arguments: [0, 1])
     func scrub6_aTransactionOfAnUnreadableBlockIsNeverSaidToBeAbsent(page: Int) throws {
       defer { tearDown() }
-      let store = try openSpoiled(blocks: 0..<1, inRuns: false, page: page)
+      let store = try openSpoiled(blocks: 0..<1, page: page)
       let unplaced = try Self.block(0).transactions.first { try store.place(of: $0) == nil }
       let hash = try #require(unplaced)
       #expect(throws: StoreError.self) { try store.confirmAbsence(of: hash) }
@@ -77,13 +76,13 @@ extension NetworkTests {
 
     @Test func scrub6_aCopyNamesAPageInTheMiddleOfAValue() throws {
       defer { tearDown() }
-      let store = try openSpoiled(blocks: 0..<1, inRuns: false, page: 1)
+      let store = try openSpoiled(blocks: 0..<1, page: 1)
       #expect(#expect(throws: StoreError.self) { try store.copy(to: folder.path("copy")) }?.isUnreadable == true)
     }
 
     @Test func scrub7_aRunThatReadsAgainHalfwayThroughItsRepairIsWhole() throws {
       defer { tearDown() }
-      let store = try openSpoiled(blocks: 0..<64, inRuns: true, page: 0)
+      let store = try openSpoiled(blocks: 0..<64, page: 0)
       for height in Height(0)..<3 { try LedgerRepair(store).replace(Self.block(height), events: [1], certificate: nil) }
       try heal(store, at: 3)
       for site in store.damage.sites.keys { #expect(try LedgerRepair(store).isHealed(site)) }

@@ -99,7 +99,7 @@ import Wire
     let cluster = idle(version: version)
     let stored = try #require(try cluster.nodes[0].store.block(at: cluster.heights[0] - 1))
     let held = try WireReader.decode(Certificates.self, from: stored.certificates)
-    #expect((held.state == nil) == (version >= 2))
+    #expect(held.state == nil)
     let block = try #require(FinalBlock(stored))
     #expect(block.proposal.parentCertificate == nil)
     #expect(block.certificate.provesFinality && block.stateCertificate?.stateRoot == stored.stateRoot)

@@ -33,10 +33,8 @@ import Wire
     height % 3 == 0 ? nil : Array(digest(Int(height)).bytes.prefix(Int(height % 9)))
   }
 
-  /// In commits of every size; the first blocks are from before the upgrade.
-  func fill(
-    _ store: LMDBStore, count: Int, seed: UInt64, runsFrom: Height = 20, leanFrom: Height = .max
-  ) throws -> [StoredBlock] {
+  /// In commits of every size.
+  func fill(_ store: LMDBStore, count: Int, seed: UInt64) throws -> [StoredBlock] {
     var random = SeededRandom(seed: seed)
     var blocks: [StoredBlock] = []
     while blocks.count < count {
@@ -47,8 +45,6 @@ import Wire
       commit.events = new.compactMap { block in
         events(block.height).map { StoredEvents(height: block.height, bytes: $0) }
       }
-      (commit.allowsCompression, commit.allowsRuns) = (true, blocks.count >= runsFrom)
-      commit.allowsLeanFormat = blocks.count >= leanFrom
       try store.commit(commit)
       blocks += new
     }
@@ -70,8 +66,7 @@ import Wire
     var blocks: [StoredBlock] = []
     do {
       let store = try open("ledger")
-      // STORE-9: the first ledger stays at format 3, and the others are raised on the way.
-      blocks = try fill(store, count: 300, seed: seed, leanFrom: seed == 1 ? .max : 40 * seed)
+      blocks = try fill(store, count: 300, seed: seed)
       try expect(store, holds: blocks[...])
       try store.copy(to: scratch.path + "/part", blocksFrom: 131)
       for end in [1, 37, 100, 101, 211] {
@@ -84,11 +79,10 @@ import Wire
   }
 
   @Test func store6_runsTakeLessRoomAndPruningFreesIt() throws {
-    let (runs, single) = (try open("runs"), try open("single"))
+    let runs = try open("runs")
     let blocks = try fill(runs, count: 1000, seed: 4)
-    _ = try fill(single, count: 1000, seed: 4, runsFrom: .max)
     let size = try runs.copySize(blocksFrom: 0)
-    #expect(try size < single.copySize(blocksFrom: 0) * 6 / 10)
+    #expect(size < blocks.reduce(0) { $0 + $1.wireBytes.count } * 6 / 10)
     try runs.prune(below: Height(blocks.count - 1), limit: 10_000)
     #expect(try runs.copySize(blocksFrom: 0) < size / 4)
   }

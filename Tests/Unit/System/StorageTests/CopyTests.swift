@@ -24,7 +24,7 @@ import Wire
       var block = storedBlock(
         height, transactions: (0..<random.below(4)).map { _ in digest(1000 + Int(random.below(60))) },
         stateRoot: tree.root)
-      block.batches = [[UInt8](repeating: 5, count: Int(random.below(9000)))]
+      block.batches = [noise(Int(random.below(9000)), seed: height)]
       var commit = LedgerCommit(blocks: [block], changes: [change], meta: ["height": [UInt8(height & 255)]])
       commit.events = [StoredEvents(height: height, bytes: [1, UInt8(height & 255)])]
       if random.below(3) > 0 { commit.certificates = [StoredCertificate(height: height, bytes: [2])] }
@@ -106,7 +106,7 @@ import Wire
       kind { () throws(StoreError) in _ = try HistoryFile.write(199...200, of: store, to: path + "3") } == .missing)
   }
 
-  @Test(arguments: 1...4) func store6_noCopyIsLargerThanItsSource(format: Int) throws {
+  @Test func store6_noCopyIsLargerThanItsSource() throws {
     let store = try open("ledger")
     for start in stride(from: 0, to: 300 as Height, by: 10) {
       var commit = LedgerCommit(
@@ -118,8 +118,6 @@ import Wire
           return block
         })
       commit.events = commit.blocks.map { StoredEvents(height: $0.height, bytes: [1]) }
-      (commit.allowsCompression, commit.allowsRuns) = (format >= 2, format >= 3)
-      commit.allowsLeanFormat = format >= 4
       try store.commit(commit)
     }
     let path = scratch.path + "/history"

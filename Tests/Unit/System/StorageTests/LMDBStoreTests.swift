@@ -79,7 +79,7 @@ import Testing
     var failure: StoreError?
     while failure == nil, height < 200 {
       var block = storedBlock(height)
-      block.batches = [[UInt8](repeating: UInt8(height & 255), count: 60_000)]
+      block.batches = [noise(60_000, seed: height)]
       do throws(StoreError) {
         try store.commit(LedgerCommit(blocks: [block]))
         height += 1
@@ -297,7 +297,7 @@ import Testing
     @Sendable func commit(_ height: Height) throws {
       let value = height.bigEndianBytes
       var block = storedBlock(height)
-      block.batches = [[UInt8](repeating: 1, count: 20_000)]
+      block.batches = [noise(20_000, seed: height)]
       try store.commit(
         LedgerCommit(
           blocks: [block],

@@ -9,9 +9,9 @@ import Wire
 /// A ledger with a run of blocks 0 to 63 and six single blocks, in which one bit is flipped.
 @Suite struct LedgerScrubTests {
   enum Flip: CaseIterable {
-    case run, runKey, block, events, certificate, place, placeKey, height, heightKey
+    case run, runKey, block, events, certificate, place, placeKey
 
-    var isIndex: Bool { [.place, .placeKey, .height, .heightKey].contains(self) }
+    var isIndex: Bool { [.place, .placeKey].contains(self) }
 
     /// Bytes of the file, and the offset of the flipped one from their start.
     var target: (bytes: [UInt8], offset: Int) {
@@ -22,28 +22,24 @@ import Wire
       case .events: (digest(2065).bytes, 3)
       case .certificate: (digest(3065).bytes, 3)
       // LMDB puts a key's length before it.
-      case .place: ([32, 0] + digest(1010).bytes, 42)
-      case .placeKey: ([32, 0] + digest(1010).bytes, 30)
-      case .height: ([32, 0] + digest(10).bytes, 42)
-      case .heightKey: ([32, 0] + digest(10).bytes, 30)
+      case .place: ([32, 0] + earlyDigest(1010).bytes, 42)
+      case .placeKey: ([32, 0] + earlyDigest(1010).bytes, 30)
       }
     }
   }
 
   let scratch: Scratch = Scratch()
   let blocks: [StoredBlock] = (0..<70).map {
-    storedBlock(Height($0), transactions: [digest(1000 + $0)], stateRoot: StateTree().root)
+    storedBlock(Height($0), transactions: [earlyDigest(1000 + $0)], stateRoot: StateTree().root)
   }
 
   func events(_ height: Height) -> [UInt8] { digest(2000 + Int(height)).bytes }
   func certificate(_ height: Height) -> [UInt8] { digest(3000 + Int(height)).bytes }
 
-  func damaged(_ flip: Flip, isLean: Bool = false) throws -> LMDBStore {
-    var commit = LedgerCommit(
+  func damaged(_ flip: Flip) throws -> LMDBStore {
+    let commit = LedgerCommit(
       blocks: blocks, certificates: blocks.map { StoredCertificate(height: $0.height, bytes: certificate($0.height)) },
       events: blocks.map { StoredEvents(height: $0.height, bytes: events($0.height)) })
-    commit.allowsRuns = true
-    commit.allowsLeanFormat = isLean
     let whole = try LMDBStore(path: scratch.path + "/whole", chain: digest(0))
     try whole.commit(commit)
     try whole.prune(below: 2, limit: 2)
@@ -81,30 +77,18 @@ import Wire
     #expect(try store.verify().blocks == 68)
     for block in blocks[2...] {
       #expect(try store.block(at: block.height) == block && store.events(at: block.height) == events(block.height))
-      #expect(try store.height(of: block.hash) == block.height)
       #expect(try store.certificate(at: block.height)?.bytes == certificate(block.height))
       #expect(try store.place(of: block.transactions[0])?.height == block.height)
     }
-  }
-
-  @Test func store9_aLeanRunIsRepairedWithoutAnIndexOfItsBlocks() throws {
-    let store = try damaged(.run, isLean: true)
-    try scrub(store)
-    for height in store.damage.sites.keys.compactMap(\.height).sorted() {
-      try LedgerRepair(store).replace(blocks[Int(height)], events: events(height), certificate: certificate(height))
-    }
-    for site in store.damage.sites.keys { #expect(try LedgerRepair(store).isHealed(site)) }
-    try scrub(store)
-    #expect(try store.verify().blocks == 68 && store.height(of: blocks[30].hash) == nil)
   }
 
   @Test(arguments: Flip.allCases) func scrub1_pruningPassesDamage(flip: Flip) throws {
     let store = try damaged(flip)
     #expect(try store.firstHeight(since: blocks[67].timestamp, in: 2..<70) == 67)
     #expect(try store.prune(below: 67, limit: 100) == 65)
-    if !flip.isIndex { #expect(try store.verify().transactions == 3 && store.place(of: digest(1010)) == nil) }
+    if !flip.isIndex { #expect(try store.verify().transactions == 3 && store.place(of: earlyDigest(1010)) == nil) }
     try scrub(store)
-    #expect(try store.verify().blocks == 3 && store.height(of: digest(10)) == nil)
+    #expect(try store.verify().blocks == 3)
     for site in store.damage.sites.keys { #expect(try LedgerRepair(store).isHealed(site)) }
   }
 
@@ -117,7 +101,7 @@ import Wire
 
   @Test func aTransactionWithADamagedKeyDoesNotPassForUnknown() throws {
     let store = try damaged(.placeKey)
-    #expect(kind { () throws(StoreError) in try store.confirmAbsence(of: digest(1010)) } == .damaged)
+    #expect(kind { () throws(StoreError) in try store.confirmAbsence(of: earlyDigest(1010)) } == .damaged)
   }
 
   @Test func aDamagedKeyOfAnIndexFileDoesNotPassForAnAbsentOne() throws {

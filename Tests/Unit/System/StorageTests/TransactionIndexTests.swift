@@ -28,9 +28,7 @@ import Testing
       block.batches = [Array(repeating: 7, count: padding)]
       return block
     }
-    var commit: LedgerCommit = LedgerCommit(blocks: blocks)
-    commit.allowsCompression = true
-    return commit
+    return LedgerCommit(blocks: blocks)
   }
 
   func expectAgreement(_ store: LMDBStore, on hashes: some Sequence<Digest>) throws {
@@ -83,7 +81,8 @@ import Testing
     var random: SeededRandom = SeededRandom(seed: 3)
     var (kept, lost): ([Digest], [Digest]) = ([], [])
     let store: LMDBStore = try open(maximumMapSize: 1 << 20)
-    let tooLarge: LedgerCommit = commit(from: 0, padding: 1 << 20, hashes: &lost, &random)
+    var tooLarge: LedgerCommit = commit(from: 0, hashes: &lost, &random)
+    tooLarge.blocks[0].batches = [noise(1 << 20, seed: 3)]
     #expect(throws: StoreError.self) { try store.commit(tooLarge) }
     let small: LedgerCommit = commit(from: 0, hashes: &kept, &random)
     try store.commit(small)
