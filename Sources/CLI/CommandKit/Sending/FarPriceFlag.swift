@@ -5,9 +5,7 @@ package import Client
 import Platform
 
 package struct FarPriceFlag: ParsableArguments {
-  /// Release 0.4.0 had only the second name.
   @Flag(
-    name: [.long, .customLong("allow-low-price")],
     help: ArgumentHelp("Send a price that is far from the mark, or looks as if it were in coin.", visibility: .hidden))
   package var allowFarPrice: Bool = false
 

@@ -27,8 +27,8 @@ package struct SubmitOptions: ParsableArguments {
 
   package var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
 
-  /// Whether what looks like a mistake is refused. Otherwise it is sent with a warning.
-  package var isStrict: Bool { strictness.applies(isJSON: json.json) }
+  /// Whether to check for what looks like a mistake, and to refuse it. Only `--no-strict` skips such checks.
+  package var isStrict: Bool { strictness.isStrict }
 
   /// The node's API, with the pinned group key if there is one.
   package func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI {

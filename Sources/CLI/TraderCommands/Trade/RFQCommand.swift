@@ -67,7 +67,7 @@ struct RFQCommand: AsyncParsableCommand {
           expiry: time.saturatingAdding(TimeSpan.parse(valid) ?? 0))
       }
       let draft = unsignedQuote(at: Clock.wall)
-      let isStrict = strictness.applies(isJSON: json)
+      let isStrict = strictness.isStrict
       try await farPrice.check(at: socket.api, terms: terms) { try await $0.check(draft, isStrict: isStrict) }
       // The check may have waited for the node, which must not shorten the quote's life.
       let now = Clock.wall

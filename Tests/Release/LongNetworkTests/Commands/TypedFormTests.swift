@@ -99,7 +99,7 @@ extension NetworkTests {
       let id = devnet.place("sell", name, "1", at: "900", by: "maker1").json["orders"][0]["id"].text
       #expect(devnet.ask(["order", "amend", id, "--price", "0.1"] + key).code == 1)
       #expect(devnet.ask(["query", "instrument", name]).json["instrument"]["bestAsk"].text == "900.000000")
-      #expect(devnet.place("sell", name, "1", at: "0.2", by: "maker1", ["--allow-low-price"]).code == 0)
+      #expect(devnet.place("sell", name, "1", at: "0.2", by: "maker1", ["--allow-far-price"]).code == 0)
       let bid = devnet.place("buy", name, "1", at: "0.1", by: "maker2")
       #expect(bid.code == 0 && bid.error.contains("warning: prices are in USD"), bid.summary)
     }
