@@ -4,7 +4,7 @@ info:
   title: Novation node
   version: "0.7.0"
   summary: "The read, write and event API of a Novation node."
-  description: "HTTP/1.1 with JSON. Each operation's x-listeners names where it is served: socket (the Unix socket), readOnly (api.listen) and trading (trading.listen). Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Query parameters that a route does not take, that are repeated with another value, or that none of a stream's topics uses are named in the Ignored-Parameters header, and in a list ignoredParameters of a successful JSON reply. In a time, + is a space or the sign of an offset. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
+  description: "HTTP/1.1 with JSON. Each operation's x-listeners names where it is served: socket (the Unix socket), readOnly (api.listen) and trading (trading.listen). Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Query parameters that a route does not take, that are repeated with another value, or that none of a stream's topics uses get 400 (badParameter). In a time, + is a space or the sign of an offset. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -2558,8 +2558,8 @@ components:
             description: "The wording may change."
     SafeToStop:
       type: object
-      description: "Whether the other validators keep blocks, proofs and prices going without this node. It is safe if there is no obstacle. Releases before 0.6.0 give neither list, and ignore prices."
-      required: [safe, reason]
+      description: "Whether the other validators keep blocks, proofs and prices going without this node. It is safe if there is no obstacle."
+      required: [safe, reason, obstacles, warnings]
       properties:
         safe:
           type: boolean
@@ -2602,7 +2602,7 @@ components:
                 $ref: "#/components/schemas/SafetyConcerns"
     Status:
       type: object
-      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, underlyings, marketWarnings, warnings, consistency]
+      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, underlyings, marketWarnings, warnings, consistency, build, sealing, fallback]
       properties:
         chainId:
           $ref: "#/components/schemas/Hash"
@@ -2740,13 +2740,13 @@ components:
     UnderlyingStatus:
       type: object
       description: "Whether an underlying can be traded now. Its prices age here even while no block comes."
-      required: [name, condition, priceAgeSeconds, fedValidators, warning]
+      required: [name, condition, priceAgeSeconds, fedValidators, warning, measures]
       properties:
         name:
           type: string
         condition:
           type: string
-          description: "open, unpriced, disputed, stale or halted, which includes reduce-only by a measure; unknown on a node with old prices that is starting or catching up."
+          description: "open, reduceOnly, unpriced, disputed, stale or halted; unknown on a node with old prices that is starting or catching up."
         priceAgeSeconds:
           type: [integer, "null"]
           description: "Age of the index, or of the oldest unusable expiry's prices while the index is usable. Null without a price."
@@ -2758,11 +2758,11 @@ components:
           description: "One sentence for people, with the likely cause. Null while the underlying is open."
         measures:
           type: array
-          description: "Those in force. Absent in the answers of 0.3.0."
+          description: "Those in force."
           items:
             $ref: "#/components/schemas/Measure"
         surface:
-          description: "Absent while no open expiry has a surface, and in the answers of releases before 0.5.0."
+          description: "Absent while no open expiry has a surface."
           $ref: "#/components/schemas/SurfaceStatus"
         feeder:
           description: "Absent unless this node is a validator whose feeder tells, and always on the trading listener."
@@ -2839,7 +2839,7 @@ components:
           description: "Only in an event."
     Fallback:
       type: object
-      description: "The asynchronous fallback, in which validators elect each leader by coin. Absent in the answers of a version 1 release."
+      description: "The asynchronous fallback, in which validators elect each leader by coin."
       required: [available, active, elections, finalised, reason, ownShare]
       properties:
         available:
@@ -4643,7 +4643,7 @@ components:
           description: "Oracle round in which it fell below its maintenance margin."
     Funds:
       type: object
-      required: [insurance, houseCapital, defaultFund, claims, required, houseRequired, coverage, members, backstops]
+      required: [insurance, houseCapital, defaultFund, claims, required, houseRequired, coverage, members, backstops, earnedFees]
       properties:
         earnedFees:
           description: "Trading fees that no quorum has moved."
@@ -4810,7 +4810,7 @@ components:
             $ref: "#/components/schemas/OracleExpiry"
     OracleExpiry:
       type: object
-      required: [expiry, forward, round, confidence, volatilities, surface]
+      required: [expiry, forward, round, confidence, volatilities, surface, origin, observedAt]
       properties:
         expiry:
           $ref: "#/components/schemas/Time"
@@ -4831,9 +4831,9 @@ components:
             - type: "null"
         origin:
           type: string
-          description: "observed; carried while the engine moves the last surface with the index (CARRY-2); or overdue once that takes no new option risk (CARRY-4). Absent in the answers of releases before 0.5.0."
+          description: "observed; carried while the engine moves the last surface with the index (CARRY-2); or overdue once that takes no new option risk (CARRY-4)."
         observedAt:
-          description: "The real time of the round in which a quorum last reported this expiry. Absent in the answers of releases before 0.5.0."
+          description: "The real time of the round in which a quorum last reported this expiry."
           $ref: "#/components/schemas/Time"
         reportedForward:
           description: "The forward that the validators have reported. Present only while forward, which the marks use, trails it (BASIS-1). A shard never has it."
@@ -5132,7 +5132,7 @@ components:
                 $ref: "#/components/schemas/Hex"
     Validators:
       type: object
-      required: [validators, standbys, epoch, changes, neededProtocolVersion, view, quorum, fastQuorum, faulty, slow, keys, window, height, stateRoot, consistency]
+      required: [validators, standbys, epoch, changes, neededProtocolVersion, view, quorum, fastQuorum, faulty, slow, keys, window, height, stateRoot, consistency, concentratedOperators]
       properties:
         validators:
           type: array
@@ -5302,7 +5302,7 @@ components:
           description: "Rounds in which its price was an outlier."
     StandbyValidator:
       type: object
-      required: [name, publicKey, address, state, nominations, restEpochs, removals, failures, leavesSeat]
+      required: [name, publicKey, address, state, nominations, restEpochs, removals, failures, leavesSeat, operatorName, network, country]
       properties:
         name:
           type: string
@@ -5345,7 +5345,7 @@ components:
           description: "Whether the seat that it left is vacant."
     ValidatorChange:
       type: object
-      required: [id, kind, summary, proposer, approvals, needed, state, waitsFor, proposedAt, approvedAt, scheduledAt, failures]
+      required: [id, kind, summary, proposer, approvals, needed, state, waitsFor, proposedAt, approvedAt, scheduledAt, failures, values, stage, awaited, cause]
       properties:
         id:
           type: integer
@@ -6234,7 +6234,7 @@ components:
           $ref: "#/components/schemas/Decimal"
     FeedList:
       type: object
-      required: [marketTime, protocolVersion, underlyings]
+      required: [marketTime, protocolVersion, underlyings, time]
       properties:
         time:
           $ref: "#/components/schemas/Time"
@@ -6301,7 +6301,7 @@ components:
           type: string
     Events:
       type: object
-      required: [events, from, to, next, first, head, height, stateRoot, consistency]
+      required: [events, from, to, next, first, head, stateRoot, consistency]
       properties:
         events:
           type: array
@@ -6320,9 +6320,6 @@ components:
           description: "The oldest height in this ledger."
         head:
           type: integer
-        height:
-          type: integer
-          description: "The same as head."
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
@@ -6350,7 +6347,7 @@ components:
         instrument:
           type: string
         quantity:
-          description: "Positive if bought, negative if sold."
+          description: "Positive if bought, negative if sold. For a settlement, the position that it ends."
           $ref: "#/components/schemas/Decimal"
         price:
           $ref: "#/components/schemas/Decimal"
@@ -6991,7 +6988,7 @@ components:
           type: string
     Fill:
       type: object
-      required: [instrument, price, quantity, maker]
+      required: [instrument, price, quantity, maker, side, fee, trade]
       properties:
         instrument:
           type: string
