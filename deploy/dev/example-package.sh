@@ -6,6 +6,7 @@
 #
 # FOLDER (default .build/example) is reused, so later runs compile only what changed. The options go to `swift build`.
 # With NOVATION_EXAMPLE_BRANCH set, the example depends on the branch instead of the tag.
+# NOVATION_MANUAL names another folder than this checkout to take docs/examples/taker from.
 caller=$PWD
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -13,6 +14,7 @@ folder=${1:-$PWD/.build/example}
 folder=$(cd "$caller" && realpath -m "$folder")
 repository=$folder/novation.git
 package=$folder/taker
+example=${NOVATION_MANUAL:-.}/docs/examples/taker
 mkdir -p "$package"
 exec 9>"$folder/lock"
 flock 9
@@ -31,13 +33,13 @@ snapshot tag --force "$version" main >/dev/null
 
 requirement="exact: \"$version\""
 [ -z "${NOVATION_EXAMPLE_BRANCH:-}" ] || requirement='branch: "main"'
-manifest=$(<docs/examples/taker/Package.swift)
+manifest=$(<"$example/Package.swift")
 by_path='.package(name: "novation", path: "../../..")'
 [[ $manifest == *"$by_path"* ]] || refuse "the example's Package.swift lacks $by_path"
 manifest=${manifest/"$by_path"/".package(url: \"file://$repository\", $requirement)"}
 [ "$manifest" = "$(cat "$package/Package.swift" 2>/dev/null)" ] || printf '%s\n' "$manifest" >"$package/Package.swift"
 rm -rf "$package/Sources"
-cp -a docs/examples/taker/Sources "$package/"
+cp -a "$example/Sources" "$package/"
 # Start from the versions of third-party packages that the project itself was built with.
 [ -e "$package/Package.resolved" ] || [ ! -e Package.resolved ] || cp Package.resolved "$package/"
 

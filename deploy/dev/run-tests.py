@@ -39,6 +39,7 @@ BY_SUITE: tuple[str, ...] = ("LongNetworkTests.", "NetworkTests.")
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (
     "MutantTests",
+    "Manual/run.sh",
     "SimulatorTests",
     "ReplicaTests",
     "EngineTests",

@@ -7,6 +7,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 python_package=(--network-script Tests/EndToEnd/Python/run.sh)
+previous_manual=(--network-script Tests/Compatibility/Manual/run.sh)
+previous_swift_example=(--script "Tests/Compatibility/Manual/run.sh --swift")
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 margin_search=(--script "python3 -B Tests/Checked/Margin/test_search_margin.py")
 scripts=()
@@ -78,7 +80,7 @@ release() {
   deploy/dev/test-tools.sh --release
   deploy/build.sh
   compile quick "NetworkTests $(release_targets)"
-  NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" \
+  NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" "${previous_manual[@]}" \
     "${whole_vault[@]}" "${debian_package[@]}" "$@"
 }
 
@@ -90,8 +92,8 @@ full() {
     NOVATION_TAKER=$(deploy/dev/example-package.sh)
     export NOVATION_TAKER
   fi
-  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" \
-    "${whole_vault[@]}" "${debian_package[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
+  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${previous_manual[@]}" \
+    "${previous_swift_example[@]}" "${whole_vault[@]}" "${debian_package[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
 }
 
 case ${1:-} in

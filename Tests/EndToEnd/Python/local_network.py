@@ -17,7 +17,8 @@ from novation import Action, Client, Key, NotSent, OpenSubAccount, Receipt, Reje
 
 T = TypeVar("T")
 
-ROOT = Path(__file__).resolve().parents[3]
+# Tests/Compatibility/Manual names a mirror of the checkout, which has the previous release's manual.
+ROOT = Path(os.environ.get("NOVATION_MANUAL", Path(__file__).resolve().parents[3]))
 PATIENCE = 180
 # What an order meets when the nodes get no processor time for a few seconds.
 DELAYS = ("stalePrice", "noMark", "expired")

@@ -1,5 +1,6 @@
 """Runs every runbook block of docs/vault.md and its specification as it is written, on one validator."""
 
+import os
 import re
 import shlex
 import subprocess
@@ -14,6 +15,8 @@ from vault_ethereum import DeployedVault, new_wallet
 from vault_house import GENESIS_FUNDS
 from vault_network import VaultNetwork
 
+# Tests/Compatibility/Manual names a mirror of the checkout, which has the previous release's manual.
+DOCS: Path = Path(os.environ.get("NOVATION_MANUAL", ROOT), "docs")
 BLOCK: re.Pattern[str] = re.compile(r"<!-- runbook: (\S+) -->\n *```\w*\n(.*?)\n *```", re.DOTALL)
 
 
@@ -21,7 +24,7 @@ class Runbook:
     """A shell in which both programs mean the local Ethereum, which is not chain 1."""
 
     def __init__(self, net: VaultNetwork) -> None:
-        pages = (ROOT / "docs/vault.md").read_text() + (ROOT / "docs/spec/networks/vault.md").read_text()
+        pages = (DOCS / "vault.md").read_text() + (DOCS / "spec/networks/vault.md").read_text()
         self.unused: dict[str, str] = dict(BLOCK.findall(pages))
         self._folder: Path = net.folder
         wrappers = net.folder / "bin"
