@@ -255,6 +255,8 @@ class CcxtOrderTests(TwoTraders):
         owner = self.accounts["maker1"]
         legs = {name_of(self.contract(suffix)[0]): ratio for suffix, ratio in (("-3150-C", 1), ("-3500-C", -1))}
         combo = owner.combo(legs)
+        with self.assertRaisesRegex(ccxt.BadSymbol, "does not trade combos"):
+            self.maker.create_order(combo, "limit", "buy", 1, 1)
         self.addCleanup(self.maker.cancel_all_orders)
         first, second = (str(execute(owner, Place(combo, "buy", 1, 1)).orders[0].id) for _ in range(2))
         symbols = {order["id"]: order["symbol"] for order in self.maker.fetch_open_orders()}

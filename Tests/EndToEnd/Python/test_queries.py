@@ -96,7 +96,7 @@ class QueryTests(unittest.TestCase):
         )
         terms = f"--taker {self.taker.account} --leg {name} --side sell --quantity 1 --price 15100 --valid 3m".split()
         other = self.taker.read_quote(self.net.command("rfq", "quote", *terms, "--key", "maker1", *node))
-        fills = execute(self.taker, n.Negotiate([(own, "0.5"), other]), proof=True).fills
+        fills = execute(self.taker, n.Negotiate([(own, "0.5"), (other, 1)]), proof=True).fills
         self.assertEqual([(fill.quantity, fill.price) for fill in fills], [(Decimal("0.5"), 15_000), (1, 15_100)])
 
     def test_an_account_shows_its_keys_acceptances_and_withdrawals(self) -> None:

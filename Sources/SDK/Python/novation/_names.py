@@ -83,6 +83,15 @@ def expiry_of(number: int) -> datetime:
     return EPOCH + (number >> 32 & 0x3F_FFFF) * _HOUR
 
 
+def strike_of(number: int) -> int:
+    """In millionths of a dollar, and 0 for a future."""
+    return (number & 0xFFFF_FFFF) * 1000
+
+
+def is_put(number: int) -> bool:
+    return number >> 54 & 3 == _PUT
+
+
 def _terms(name: re.Match[str]) -> int | None:
     """The ID without its underlying. None for a date or a strike that cannot exist."""
     if name["combo"]:

@@ -11,12 +11,13 @@ from typing import get_args
 from nacl.exceptions import BadSignatureError
 from nacl.signing import VerifyKey
 
-from ._actions import Action, Side, encode_legs, positive
+from ._actions import Action, Side, positive
 from ._address import account_bytes
 from ._errors import InvalidInput, malformed_as
 from ._names import Names
+from ._spread import Spread
 from ._transaction import Header
-from ._wire import CONTRACTS, DOLLARS, Amount, Reader, choice, counted, from_units, money, time_of
+from ._wire import CONTRACTS, DOLLARS, Amount, Reader, choice, counted, from_units, money, time_of, to_units
 
 _DOMAIN: bytes = b"novation/firm-quote/v1"
 
@@ -25,6 +26,7 @@ _DOMAIN: bytes = b"novation/firm-quote/v1"
 class FirmQuote:
     """A maker's signed offer to one taker. `side` is the maker's, and `price` the net price of the legs.
 
+    Its fields are in the network's form of the legs, which may be the entered one reversed or divided.
     Hand over `text`, which is also the file of `novation rfq`, and read it with `Trader.read_quote`.
     """
 
@@ -40,29 +42,68 @@ class FirmQuote:
 
 @dataclass(frozen=True)
 class Negotiate(Action):
-    """Trades on all of up to 8 firm quotes, or on none. Give (quote, quantity) to take a part of one."""
+    """Trades on up to 8 firm quotes with the same legs and side, in one step.
+
+    Several quotes need a `quantity`, which is taken from the best prices first. Or give each as (quote, quantity).
+    """
 
     quotes: Sequence[FirmQuote | tuple[FirmQuote, Amount]]
+    quantity: Amount | None = None
 
     def _encode(self, names: Names) -> bytes:
+        rows = [_signed(quote.text) + positive(quantity, CONTRACTS, "quantity") for quote, quantity in self._uses()]
+        return bytes([17]) + counted(rows)
+
+    def _uses(self) -> list[tuple[FirmQuote, Amount]]:
+        """The quotes that it trades on, each with its quantity."""
         if isinstance(self.quotes, FirmQuote) or not 1 <= len(self.quotes) <= 8:
             raise InvalidInput("Negotiate takes a list of 1 to 8 quotes")
-        parts = [(part, part.quantity) if isinstance(part, FirmQuote) else part for part in self.quotes]
-        rows = [_signed(quote.text) + positive(quantity, CONTRACTS, "quantity") for quote, quantity in parts]
-        return bytes([17]) + counted(rows)
+        whole = [part for part in self.quotes if isinstance(part, FirmQuote)]
+        parts = [part for part in self.quotes if not isinstance(part, FirmQuote)]
+        first, *others = whole + [quote for quote, _ in parts]
+        if any((quote.legs, quote.side) != (first.legs, first.side) for quote in others):
+            raise InvalidInput("nothing was signed: the quotes must all have the same legs and side")
+        if self.quantity is not None:
+            if parts:
+                raise InvalidInput("give Negotiate a quantity in all, or one for each quote, but not both")
+            return _best_first(whole, self.quantity)
+        # Each maker answers for the whole request, so the sum of several answers is more than the taker has asked for.
+        if whole and others:
+            raise InvalidInput(
+                f"nothing was signed: {len(self.quotes)} quotes need a quantity; "
+                "give Negotiate(quotes, quantity), or each as (quote, quantity)"
+            )
+        return parts or [(first, first.quantity)]
+
+
+def _best_first(quotes: Sequence[FirmQuote], quantity: Amount) -> list[tuple[FirmQuote, Amount]]:
+    positive(quantity, CONTRACTS, "quantity")
+    missing = to_units(quantity, CONTRACTS, "quantity")
+    uses: list[tuple[FirmQuote, Amount]] = []
+    for quote in sorted(quotes, key=lambda quote: quote.price, reverse=quotes[0].side == "buy"):
+        if (taken := min(missing, to_units(quote.quantity, CONTRACTS, "quantity"))) > 0:
+            uses.append((quote, from_units(taken, CONTRACTS)))
+            missing -= taken
+    if missing:
+        raise InvalidInput(f"quantity exceeds the total quoted by {from_units(missing, CONTRACTS)} contracts")
+    return uses
 
 
 def sign_quote(
     header: Header, names: Names, taker: str, legs: Mapping[str, int], side: Side, quantity: Amount, price: Amount
 ) -> FirmQuote:
+    spread = Spread(legs, names, fewest=1)
     with malformed_as(InvalidInput, "the firm quote"):
-        if not 2 <= len(legs) <= 8 and list(legs.values()) != [1]:
-            raise InvalidInput("a firm quote has one leg with ratio 1, or 2 to 8 legs")
+        listed_price = spread.listed_price(price)
+        if listed_price <= 0 and len(legs) == 1:
+            raise InvalidInput("nothing was signed: the price of a single contract must be above zero")
         parties = header.account + bytes.fromhex(header.key.public) + account_bytes(taker, "taker")
-        terms = choice(side, get_args(Side), "side") + money(price, "price") + positive(quantity, CONTRACTS, "quantity")
-        body = (
-            header.chain + parties + encode_legs(legs, names) + terms + struct.pack("<Qq", header.nonce, header.expiry)
+        terms = (
+            choice(spread.listed_side(side), get_args(Side), "side")
+            + money(listed_price, "price")
+            + positive(spread.listed_quantity(quantity), CONTRACTS, "quantity")
         )
+        body = header.chain + parties + spread.encode() + terms + struct.pack("<Qq", header.nonce, header.expiry)
     return _decode(body + header.key.sign(_DOMAIN + body), names)
 
 
@@ -79,7 +120,7 @@ def read_quote(text: str | bytes, chain_id: str, names: Names) -> FirmQuote:
         # An underlying that is new to the client fails here, so that the client learns it.
         for leg in json.loads(text)["legs"]:
             names.id(leg["instrument"])
-        if not json.loads(quote.text).items() <= json.loads(text).items():
+        if json.loads(quote.text) != json.loads(text):
             raise InvalidInput("the firm quote differs from what its maker signed")
         return quote
 

@@ -16,7 +16,7 @@ from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
 from ._destinations import check_destinations
 from ._documents import Account, Document, Receipt
-from ._errors import InvalidInput, NotSent, ProofError, ReadError, advise, malformed_as
+from ._errors import InvalidInput, NotSent, ProofError, ReadError, advise
 from ._guard import PriceGuard
 from ._key import Key
 from ._limits import orders_in
@@ -25,9 +25,10 @@ from ._process import ProcessLocal
 from ._queries import Queries
 from ._rfq import FirmQuote, read_quote, sign_quote
 from ._sealing import padded_body, random_scalar, sealed_action
+from ._spread import Spread
 from ._transaction import Header, Transaction
 from ._triggers import MARKET_STOP_VERSION, with_fixed_limits
-from ._wire import Amount, duration, to_units
+from ._wire import Amount, duration
 
 T = TypeVar("T")
 
@@ -141,16 +142,16 @@ class Trading:
     async def combo(self, legs: Mapping[str, int]) -> str:
         """The name of the combo with these ratios by instrument. If there is none, a plain transaction creates it.
 
-        If the client has a group key, the combo's legs are verified.
+        Legs that the network would reverse or divide are refused, because the name would stand for something else.
+        `Place.spread` trades those. If the client has a group key, the combo's legs are verified.
         """
         names = self._client._names
-        with malformed_as(InvalidInput, "legs"):
-            ratios = {names.resolve(name): to_units(ratio, 0, "ratio") for name, ratio in legs.items()}
-        wanted = {names.name(number): ratio for number, ratio in ratios.items()}
+        spread = Spread(legs, names)
+        spread.require_as_listed()
 
         def find(page: Document) -> str | None:
             for combo in page["combos"]:
-                if {leg["instrument"]: leg["ratio"] for leg in combo["legs"]} == wanted:
+                if {leg["instrument"]: leg["ratio"] for leg in combo["legs"]} == spread.listed_legs:
                     return names.name(names.resolve(combo["name"]))
             return None
 
@@ -164,7 +165,7 @@ class Trading:
             name = await self._client._read("/v1/combos", {}, find)
         if name is None:
             raise ReadError("the combo was created, but the node does not list it", "notFound")
-        await self._client._check_combo(name, ratios)
+        await self._client._check_combo(name, spread.listed_ratios)
         return name
 
     async def _perform(self, call: Callable[[], Awaitable[T]]) -> T:
@@ -181,7 +182,10 @@ class Trading:
         lifetime: float = 30,
         allow_far_price: bool = False,
     ) -> FirmQuote:
-        """Signs an offer of one instrument, or of legs by ratio. It cannot be withdrawn for `lifetime` seconds."""
+        """Signs an offer of one instrument, or of legs by ratio as in `Place.spread`.
+
+        It cannot be withdrawn for `lifetime` seconds.
+        """
         header, ratios = self._header(False, None, lifetime), {legs: 1} if isinstance(legs, str) else legs
         quote = sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
         if not allow_far_price:

@@ -32,6 +32,8 @@ def name_of(symbol: str) -> str:
         return symbol
     if symbol is None:
         raise ccxt.ArgumentsRequired("novation needs a symbol for this call")
+    if isinstance(symbol, str) and _COMBO.fullmatch(symbol.upper()):
+        raise ccxt.BadSymbol(f"novation's ccxt class does not trade combos such as {symbol}: use novation.Place.spread")
     if not isinstance(symbol, str) or not (match := _SYMBOL.fullmatch(symbol)):
         raise ccxt.BadSymbol(
             f"novation has no market {symbol!r}: symbols look like BTC/USD:USD-260422 and BTC/USD:USD-260422-100000-C"
