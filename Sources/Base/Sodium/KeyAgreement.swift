@@ -11,7 +11,7 @@ public typealias AgreementPublicKey = Bytes32<AgreementPublicKeyTag>
 /// An X25519 secret key, in protected memory.
 public final class AgreementKey: @unchecked Sendable {  // immutable
   public let publicKey: AgreementPublicKey
-  private let scalar: SecretBytes
+  let scalar: SecretBytes
 
   init(scalar: SecretBytes) {
     self.scalar = scalar
