@@ -19,7 +19,7 @@ package enum CommandRunner {
       let typed: [String] = PathArguments.expanded(Array(CommandLine.arguments.dropFirst()))
       let words = try TypedCommandLine.normalised(typed, root: root)
       var command = try root.parseAsRoot(words)
-      RepeatedOptions.warn(in: words, of: type(of: command))
+      try RepeatedOptions.refuse(in: words, of: type(of: command))
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
       } else {

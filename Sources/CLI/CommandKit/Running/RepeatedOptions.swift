@@ -1,4 +1,5 @@
-// ArgumentParser keeps only the last value of an option. Scripts may rely on that, so the others get a warning.
+// ArgumentParser keeps only the last value of an option, so `--amount 100 --amount 100000` would send 100,000. Every command
+// line passes through here, and is refused if it gives an option two different values.
 
 import ArgumentParser
 import Platform
@@ -24,7 +25,7 @@ enum RepeatedOptions {
   }
 
   /// - Parameter words: A command line that `command` has parsed.
-  static func warn(in words: [String], of command: any ParsableCommand.Type) {
+  static func refuse(in words: [String], of command: any ParsableCommand.Type) throws(CommandFailure) {
     var values: [Substring: Set<Substring>] = [:]
     for (word, next) in zip(words.prefix { $0 != "--" }, words.dropFirst() + [""]) where word.hasPrefix("--") {
       let parts = word.dropFirst(2).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -33,9 +34,8 @@ enum RepeatedOptions {
     guard values.values.contains(where: { $0.count > 1 }) else { return }
     let help = JSONText.parse(Help.self, Array(command._dumpHelp().utf8))
     for option in help?.command.arguments ?? [] where option.kind == "option" && !option.isRepeating {
-      for name in (option.names ?? []).map(\.name) where values[name[...], default: []].count > 1 {
-        Terminal.warn("--\(name) is given more than once, and only its last value is used")
-      }
+      guard let name = option.names?.map(\.name).first(where: { values[$0[...], default: []].count > 1 }) else { continue }
+      throw CommandFailure(.usage, "--\(name) is given more than once, with different values", hint: "give it once")
     }
   }
 }
