@@ -208,16 +208,11 @@ def read_outputs(funding: str, lock: Lock) -> list[Output]:
     return sorted(outputs, key=lambda output: -output.units)
 
 
-def agreed_output(outputs: list[Output], amount: int | None, confirmations: int | None, is_scan: bool) -> Output:
+def agreed_output(outputs: list[Output], amount: int, confirmations: int, is_scan: bool) -> Output:
     """One output must hold everything: with many small ones, the other party could make the claim too dear to send."""
     output = outputs[0]
-    if amount is None:
-        if is_scan or len(outputs) > 1:
-            raise ValueError(f"give the agreed --amount; the lock's largest output holds {format_coins(output.units)}")
-    elif output.units < amount:
+    if output.units < amount:
         raise ValueError(f"the lock's largest output holds {format_coins(output.units)}, not {format_coins(amount)}")
-    if confirmations is None:
-        confirmations = 0 if amount is None else CONFIRMATIONS
     if output.confirmations < confirmations:
         if not is_scan:
             raise ValueError("a transaction shows no confirmations; give a file with the output of `scantxoutset`")
@@ -277,12 +272,6 @@ def spend(arguments: argparse.Namespace) -> bytes:
     branch, lock_time = ([b""], lock.refund_time) if secret is None else ([secret, b"\x01"], 0)
     raw = sign(outputs, lock.script, key, branch, (units - fee, payee), lock_time)
     check_fee_rate(raw, fee)
-    if reveals_secret and arguments.amount is None:
-        print(
-            f"spend_swap.py: warning: this claim publishes the secret for {format_coins(units)} coins, which may be "
-            "unconfirmed; give --amount and the output of `scantxoutset` to check both",
-            file=sys.stderr,
-        )
     return raw
 
 
@@ -308,13 +297,15 @@ def parse_arguments() -> argparse.Namespace:
     exclusive = claim.add_mutually_exclusive_group()
     exclusive.add_argument("--amount", type=coins, help="the agreed coins")
     exclusive.add_argument("--revealed", action="store_true", help="the secret is public: take any amount, at any time")
-    claim.add_argument("--confirmations", type=int, help=f"of the coins (default with --amount: {CONFIRMATIONS})")
+    claim.add_argument("--confirmations", type=int, default=CONFIRMATIONS, help="of the coins (default: %(default)s)")
     claim.add_argument("--hours-left", type=float, default=HOURS_LEFT, help="to the refund time (default: %(default)s)")
     arguments = parser.parse_args()
     if arguments.amount is not None and arguments.amount <= 0:
         parser.error("--amount must be above zero")
     if arguments.secret_file is None and (arguments.amount is not None or arguments.revealed):
         parser.error("a claim needs --secret-file")
+    if arguments.secret_file is not None and arguments.amount is None and not arguments.revealed:
+        parser.error("a claim publishes the secret: give the agreed --amount, or --revealed if it is public already")
     return arguments
 
 

@@ -99,7 +99,7 @@ class ServiceTrial:
             files = ["--out", folder / "offer.json", "--wallet", folder / "wallets/bob"]
             return ["private", "offer", 0, "--client", alice, *files, *site.signed_by("bob")]
         files = ["--secret-file", folder / "trader/secret", "--key", folder / "trader/bob.key"]
-        return ["swap", "claim", "--payer", alice, *files, "--socket", self._node.socket]
+        return ["swap", "claim", "--payer", alice, "--revealed", *files, "--socket", self._node.socket]
 
     def _attester(self, name: str, source: str) -> tuple[Child, str]:
         site, address = self._site, self._site.reserve_address()

@@ -27,7 +27,7 @@ refused() {
   grep -qF -- "$1" <<<"$said" || { echo "expected '$1' in: $said" && false; }
 }
 
-script_until() { novation swap script --hash "$HASH" --claim "$ALICE" --refund "$BOB" --refund-at "$(date -u -d "$1" +%FT%TZ)" --json; }
+script_until() { novation swap script --hash "$HASH" --claim "$ALICE" --refund "$BOB" --refund-at "$(date -u -d "$1" +%FT%TZ)" --json "${@:2}"; }
 pay() { coins -rpcwallet=bob sendtoaddress "$(field address <"$D/lock.json")" "$1"; }
 mine_and_scan() { mine "$1" && scan "$D/lock.json" >"$D/scan.json"; }
 
@@ -72,22 +72,21 @@ claim() { novation swap claim --payer alice --secret-file "$D/secret" "$@"; }
 echo "-- the page's swap paid both sides"
 equal "$(coins -rpcwallet=alice getbalance)" 0.99990000
 equal "$(change "$(cash alice)" bob)" 200.000000
-refused "no open lock" novation swap claim --payer alice --secret-file "$D/bob/secret" --key bob
+refused "no open lock" novation swap claim --payer alice --secret-file "$D/bob/secret" --revealed --key bob
 refused "exists" novation swap lock --to bob --amount 1 --secret-file "$D/alice/secret" --key alice
 
 echo "-- the coin payer refuses a used hash, a wrong lock and a false proof"
-novation swap lock --to bob --amount 100 --hash "$HASH" --key alice
+novation swap lock --to bob --amount 100 --hash "$HASH" --for 48h --key alice
 refused "used this hash before" check --to bob --amount 100 --group-key "$KEY"
 refused "holds only 100" check --to bob --amount 101 --group-key "$KEY"
 refused "the lock pays" check --to alice --amount 100 --group-key "$KEY"
 refused "in less than 49h" check --to bob --amount 100 --group-key "$KEY" --at-least 49h
 refused "group key" check --to bob --amount 100 --group-key "$HASH"
 
-echo "-- a refund time that is past or near gets a warning, and still an address"
-script_until '1 minute ago' 2>"$D/said" | field address
-grep -F "has passed" "$D/said"
-script_until '2 hours' 2>"$D/said" | field address
-grep -F "less than 3 hours" "$D/said"
+echo "-- a refund time that is past or near gives an address only for coins that are locked already"
+refused "has passed" script_until '1 minute ago'
+refused "less than 3 hours" script_until '2 hours'
+script_until '1 minute ago' --locked | field address
 equal "$(script_until '4 hours' 2>&1 >/dev/null)" ""
 
 echo "-- the coin claim waits for the whole amount in one confirmed output, and ignores dust"
@@ -112,7 +111,7 @@ received alice 0.99920000
 echo "-- a funding transaction can take the place of the scan"
 new_secret 32
 lock_coins 1 1
-coins sendrawtransaction "$(docs/examples/spend_swap.py "$D/lock.json" "$FUNDED" --secret-file "$D/secret" <"$D/alice/coin.key")"
+coins sendrawtransaction "$(docs/examples/spend_swap.py "$D/lock.json" "$FUNDED" --secret-file "$D/secret" --amount 1 --confirmations 0 <"$D/alice/coin.key")"
 
 echo "-- the dollar claim keeps the secret from a lock that is late, short or for somebody else"
 new_secret 32
@@ -124,7 +123,7 @@ refused "the lock pays" claim --amount 70 --at-least 10m --to bob/1 --group-key 
 refused "group key" claim --amount 70 --at-least 10m --group-key "$HASH" --key bob
 refused "--group-key or --trust" claim --amount 70 --at-least 10m --key bob
 refused "above zero" claim --amount 0 --group-key "$KEY" --key bob
-refused "need --amount" claim --to bob --key bob
+refused "need --amount" claim --to bob --revealed --key bob
 novation swap list alice | grep -F "$HASH"
 claim --amount 70 --at-least 10m --to bob --group-key "$KEY" --key alice
 
@@ -166,11 +165,11 @@ refused tooEarly novation swap refund --hash "$(digest "$D/revealed")" --key ali
 novation swap lock --to bob --amount 40 --hash "$HASH" --for 1s --key alice
 eventually novation swap refund --hash "$HASH" --key alice
 equal "$(change "$before" alice)" -30.000000
-refused "no open lock" claim --key bob
+refused "no open lock" claim --revealed --key bob
 
 echo "-- a public secret claims a lock past its deadline, with any key"
 novation swap lock --to bob --amount 5 --hash "$HASH" --for 1s --key alice
 sleep 1
-claim --key alice
+claim --revealed --key alice
 equal "$(change "$before" alice)" -35.000000
 echo "-- all swaps ended as they should"

@@ -89,6 +89,9 @@ class SwapScriptTests(unittest.TestCase):
     def claim(self, funding: str, *options: str) -> tuple[int, str, str]:
         return self.spend(funding, "--secret-file", self.write("secret", self.secret), *options)
 
+    def claim_any(self, funding: str, *options: str) -> tuple[int, str, str]:
+        return self.claim(funding, "--amount", "0.00000001", "--confirmations", "0", *options)
+
     def assert_refused(self, result: tuple[int, str, str], reason: str, code: int = 1) -> None:
         self.assertEqual(result[:2], (code, ""), result[2])
         self.assertIn(reason, result[2])
@@ -103,37 +106,34 @@ class SwapScriptTests(unittest.TestCase):
     def test_one_output_must_hold_the_amount(self) -> None:
         for units in ([COIN - 1], [30_000, COIN - 30_000], [COIN // 500] * 500):
             self.assert_refused(self.claim(self.scan(*units), "--amount", "1"), "not 1.00000000")
-        self.assert_refused(self.claim(self.scan(COIN)), "--amount")
-        self.assert_refused(self.claim(self.transaction(300_000, COIN)), "--amount")
         self.assert_pays(self.claim(self.scan(*[600] * 30, COIN), "--amount", "1"), COIN - 10_000)
 
     def test_coins_at_another_address_do_not_count(self) -> None:
         scan, transaction = self.scan(COIN), self.transaction(COIN)
         self.lock_for(hours=48)
         self.assert_refused(self.claim(scan, "--amount", "1"), "no confirmed, unspent coins")
-        self.assert_refused(self.claim(transaction), "pays nothing")
+        self.assert_refused(self.claim_any(transaction), "pays nothing")
 
     def test_the_coins_must_be_confirmed(self) -> None:
         self.assert_refused(self.claim(self.scan(COIN, confirmations=5), "--amount", "1"), "5 of 6")
         self.assert_refused(self.claim(self.transaction(COIN), "--amount", "1"), "no confirmations")
         self.assert_pays(self.claim(self.transaction(COIN), "--amount", "1", "--confirmations", "0"), COIN - 10_000)
 
-    def test_a_claim_without_an_amount_warns(self) -> None:
-        result = self.claim(self.transaction(COIN))
-        self.assert_pays(result, COIN - 10_000)
-        self.assertIn("warning: this claim publishes the secret for 1.00000000 coins", result[2])
+    def test_a_claim_without_an_amount_is_refused(self) -> None:
+        for source in (self.scan(COIN), self.transaction(COIN)):
+            self.assert_refused(self.claim(source), "give the agreed --amount, or --revealed", code=2)
 
     def test_the_fee_neither_eats_the_coins_nor_strands_the_claim(self) -> None:
-        self.assert_refused(self.claim(self.transaction(99_999)), "more than 10 %")
-        self.assert_refused(self.claim(self.transaction(3_000), "--fee", "0.000002"), "dust")
-        self.assert_refused(self.claim(self.transaction(COIN), "--fee", "0.000001"), "do not relay")
+        self.assert_refused(self.claim_any(self.transaction(99_999)), "more than 10 %")
+        self.assert_refused(self.claim_any(self.transaction(3_000), "--fee", "0.000002"), "dust")
+        self.assert_refused(self.claim_any(self.transaction(COIN), "--fee", "0.000001"), "do not relay")
         for number in ("nan", "inf", "1e999999999", "1,5"):
-            self.assert_refused(self.claim(self.transaction(COIN), "--fee", number), "not a number", code=2)
+            self.assert_refused(self.claim_any(self.transaction(COIN), "--fee", number), "not a number", code=2)
         self.assert_refused(self.claim(self.scan(COIN), "--amount", "0"), "above zero", code=2)
 
     def test_the_deadline_must_be_far(self) -> None:
         self.lock_for(hours=-0.1)
-        self.assert_refused(self.claim(self.transaction(COIN)), "has passed")
+        self.assert_refused(self.claim_any(self.transaction(COIN)), "has passed")
         self.lock_for(hours=2.9)
         self.assert_refused(self.claim(self.scan(COIN), "--amount", "1"), "hours away")
         self.assert_refused(self.claim(self.scan(COIN), "--amount", "1", "--hours-left", "nan"), "hours away")
@@ -161,26 +161,26 @@ class SwapScriptTests(unittest.TestCase):
         for name, value, reason in changes:
             with self.subTest(name=name, value=value):
                 self.lock = honest | {name: value}
-                self.assert_refused(self.claim(funding), reason)
+                self.assert_refused(self.claim_any(funding), reason)
 
     def test_the_key_must_be_the_branchs(self) -> None:
         self.assert_refused(self.spend(self.transaction(COIN)), "refund address")
         self.key = ec.PrivateKey(REFUND_KEY).wif()
-        self.assert_refused(self.claim(self.transaction(COIN)), "claim address")
+        self.assert_refused(self.claim_any(self.transaction(COIN)), "claim address")
         self.key = self.key[:-1]
-        self.assert_refused(self.claim(self.transaction(COIN)), "does not hold a private key")
+        self.assert_refused(self.claim_any(self.transaction(COIN)), "does not hold a private key")
 
     def test_the_secret_must_be_the_locks(self) -> None:
         for self.secret, reason in (("ee" * 32, "lock's hash"), (SECRET.hex() + "00", "does not hold a secret")):
-            self.assert_refused(self.claim(self.transaction(COIN)), reason)
+            self.assert_refused(self.claim_any(self.transaction(COIN)), reason)
 
     def test_the_payee_must_be_on_the_locks_chain(self) -> None:
-        self.assert_refused(self.claim(self.transaction(COIN), "--to", address(b"e" * 20, "bc")), "starts with rltc1")
+        self.assert_refused(self.claim_any(self.transaction(COIN), "--to", address(b"e" * 20, "bc")), "starts with rltc1")
 
     def test_damaged_funding_is_refused(self) -> None:
         whole = self.transaction(COIN)
         for funding in ("", whole[:-2], whole[:-1], whole[:90], whole + "00"):
-            self.assert_refused(self.claim(funding), "malformed")
+            self.assert_refused(self.claim_any(funding), "malformed")
         self.assert_refused(self.claim(self.write("scan.json", "[]"), "--amount", "1"), "scantxoutset")
 
     def test_a_refund_takes_the_largest_outputs(self) -> None:

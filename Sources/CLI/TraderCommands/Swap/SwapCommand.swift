@@ -17,7 +17,7 @@ struct SwapCommand: AsyncParsableCommand {
       same hash. Claiming the coins reveals the secret, which then claims the dollars. See docs/swaps.md.
 
         novation swap lock --to bob --amount 500 --secret-file swap.secret --key alice
-        novation swap claim --payer alice --secret-file revealed.secret --key bob
+        novation swap claim --payer alice --secret-file revealed.secret --revealed --key bob
       """,
     subcommands: [
       Lock.self, SwapListCommand.self, SwapCheckCommand.self, SwapScriptCommand.self, Claim.self, Refund.self,
@@ -31,14 +31,25 @@ struct SwapCommand: AsyncParsableCommand {
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @Option(help: "New file for the secret, which this command chooses.", completion: .file()) var secretFile: String?
     @Option(help: "SHA-256 hash of a secret that the other party chose.") var hash: HashArgument?
-    @Option(name: .customLong("for"), help: "Time until a refund is possible, up to 30d.") var span: String = "48h"
+    @Option(
+      name: .customLong("for"), help: "Time until a refund is possible, up to 30d. (default with --secret-file: 48h)")
+    var span: String?
     @OptionGroup var signing: SigningOptions
 
-    private var duration: Timestamp? { TimeSpan.parse(span).flatMap { SwapLocks.durations.contains($0) ? $0 : nil } }
+    private var duration: Timestamp? {
+      TimeSpan.parse(span ?? "48h").flatMap { SwapLocks.durations.contains($0) ? $0 : nil }
+    }
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
       if (secretFile == nil) == (hash == nil) { throw ValidationError("Give either --secret-file or --hash.") }
+      if hash != nil, span == nil {
+        throw ValidationError(
+          """
+          With --hash, give --for: at most half the time until the coins can be refunded. If your lock outlasts \
+          theirs, the secret's holder can take both.
+          """)
+      }
       if duration == nil { throw ValidationError("--for must be from 1s to 30d, such as 48h.") }
     }
 
@@ -59,17 +70,22 @@ struct SwapCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "claim", abstract: "Pay a lock to its recipient by publishing the secret.",
       discussion: """
-        If the secret is not public yet, give --amount and the network's key. Nothing is then sent unless a proof \
-        shows that the lock pays you that amount and has time left.
+        Nothing is sent unless a proof under the network's key shows that the lock pays you --amount and has time \
+        left. A secret that is public already needs no such care, and --revealed takes the place of --amount.
         """)
     @Option(help: "Owner of the lock: a key name or a main account's ID.") var payer: String
     @Option(help: "File with the secret, as 64 hexadecimal digits.", completion: .file()) var secretFile: String
     @Option(help: "USD that the lock must hold at least.") var amount: MoneyArgument?
+    @Flag(help: "The secret is public already: claim whatever the lock holds, at any time.") var revealed: Bool = false
     @Option(help: "The recipient that the lock must name. (default: the signing account)") var to: String?
     @Option(help: "Time that must be left on the lock. (default: 1h)") var atLeast: String?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
+      guard (amount != nil) != revealed else {
+        throw ValidationError(
+          "A claim publishes the secret. Give either the agreed --amount, or --revealed if the secret is public already.")
+      }
       guard let amount else {
         if to != nil || atLeast != nil { throw ValidationError("--to and --at-least need --amount.") }
         return

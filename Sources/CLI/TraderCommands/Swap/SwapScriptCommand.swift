@@ -14,6 +14,8 @@ struct SwapScriptCommand: ParsableCommand {
   @Option(help: "Address of the key that claims the coins with the secret.") var claim: KeyAddressArgument
   @Option(help: "Address of the key that takes them back after the deadline.") var refund: KeyAddressArgument
   @Option(help: "The deadline, such as 2026-03-26T09:00:00Z.") var refundAt: TimeArgument
+  @Flag(help: "The coins are locked already: allow a deadline that is near or past, as for a refund.")
+  var locked: Bool = false
   @OptionGroup var json: JSONFlag
 
   func run() throws {
@@ -24,7 +26,7 @@ struct SwapScriptCommand: ParsableCommand {
     guard let lock = CoinLock(hash: hash.value, claim: claim.value, refund: refund.value, refundTime: seconds) else {
       throw ValidationError("--refund-at must be between 1986 and 2105.")
     }
-    warnIfSoon(seconds * Duration64.second)
+    if !locked { try requireTimeLeft(until: seconds * Duration64.second) }
     if json.json {
       let document: JSONValue = [
         "address": .string(lock.address.description), "script": .string(Hex.encode(lock.script)),
@@ -40,12 +42,14 @@ struct SwapScriptCommand: ParsableCommand {
     Terminal.output.show(facts.render(style: Terminal.output.style))
   }
 
-  /// Not an error, because a refund needs the script after its deadline. spend_swap.py has the same three hours.
-  private func warnIfSoon(_ deadline: Timestamp) {
+  /// The coins' payer could take them back before a claim confirms. spend_swap.py has the same three hours.
+  private func requireTimeLeft(until deadline: Timestamp) throws {
     let now = Clock.wall
     guard deadline < now + 3 * Duration64.hour else { return }
     let state = deadline <= now ? "has passed" : "is less than 3 hours away"
-    Terminal.warn("the refund time \(ISO8601.format(deadline)) \(state); do not lock coins or reveal the secret")
+    throw CommandFailure(
+      .failed, "the refund time \(ISO8601.format(deadline)) \(state), which is too late for a swap",
+      hint: "agree on a later one, or add --locked to spend coins that are locked already")
   }
 }
 

@@ -52,13 +52,23 @@ class SwapLock(Action):
 
 @dataclass(frozen=True)
 class SwapClaim(Action):
-    """Pays a lock to its recipient. `payer` is a main account. Even a rejected claim reveals the preimage."""
+    """Pays a lock to its recipient. `payer` is a main account.
+
+    Even a rejected claim publishes the preimage, so `revealed` must confirm that it is public already.
+    """
 
     payer: str
     hash: str
     preimage: str
+    _: KW_ONLY
+    revealed: bool = False
 
     def _encode(self, names: Names) -> bytes:
+        if not self.revealed:
+            raise InvalidInput(
+                "a claim publishes the preimage, whatever the lock holds: use `novation swap claim --amount`, "
+                "which proves the lock first, or give revealed=True if the preimage is public already"
+            )
         secret = hex32(self.hash, "hash") + hex32(self.preimage, "preimage")
         return _action(_SWAP, 1, account_bytes(self.payer, "payer"), secret)
 

@@ -39,7 +39,7 @@ extension NetworkTests {
       expect("fund contribute --amount 1000", by: "bob", ["fundContribution", "1000.000000", bob])
       let secret = "--secret-file \(devnet.folder.path("secret"))"
       expect("swap lock --to \(bob) --amount 100 \(secret)", by: "alice", ["swapLock", "100.000000", alice, bob])
-      expect("swap claim --payer \(alice) \(secret)", by: "bob", ["swapClaim", "100.000000", alice, bob])
+      expect("swap claim --payer \(alice) \(secret) --revealed", by: "bob", ["swapClaim", "100.000000", alice, bob])
 
       let deposit = ["attest", "deposit", "--number", "9002", "--account", bob, "--amount", "50000"]
       let screen = devnet.run(deposit + ["--key", devnet.keyPath("custodian"), "--socket", devnet.socket(0)])
