@@ -1,11 +1,28 @@
 // Actions on money elsewhere and on rules of listing, as JSON.
 
 import ClearingModel
-import Platform
+public import Platform
 import Primitives
 
 extension ActionDocument {
-  /// `{"type": "withdraw", "amount": "100", "destination": "...", "source": "bank"}`,
+  /// Whether reading these actions needs a `DestinationCipher`.
+  public static func encryptsDestinations(_ actions: [JSONValue], terms: NetworkTerms) -> Bool {
+    actions.contains { (try? withdrawal(withCanonicalType($0), at: "", terms))?.isEncrypted == true }
+  }
+
+  /// `{"type": "withdraw", "amount": "100", "destination": "...", "source": "bank", "public": false}`. Nil for another type.
+  static func withdrawal(_ entry: JSONValue, at place: String, _ terms: NetworkTerms) throws(CommandFailure)
+    -> WithdrawalRequest?
+  {
+    guard entry["type"] == .string("withdraw") else { return nil }
+    let fields = try JSONFields(entry, at: place, allowed: ["type", "amount", "destination", "source", "public"])
+    let destination = try fields.text("destination")
+    guard !destination.isEmpty else { throw fields.refusal("destination", "must say where to pay") }
+    return try WithdrawalRequest(
+      of: try fields.money("amount"), to: destination, source: try fields.optionalText("source"),
+      isPublic: try fields.flag("public"), terms: terms)
+  }
+
   /// `{"type": "cancelWithdrawal", "withdrawal": 7}`,
   /// `{"type": "attest", "source": "bank", "number": 17, "account": ..., "amount": "100"}` (without a source for a custodian),
   /// `{"type": "attest", "withdrawal": 7, "paid": true}`
@@ -13,14 +30,6 @@ extension ActionDocument {
     _ entry: JSONValue, at place: String, _ terms: NetworkTerms
   ) throws(CommandFailure) -> Action {
     switch entry["type"]?.string {
-    case "withdraw":
-      let fields = try JSONFields(entry, at: place, allowed: ["type", "amount", "destination", "source"])
-      let destination = try fields.text("destination")
-      guard (1...Limits.maxDestination).contains(destination.utf8.count) else {
-        throw fields.refusal("destination", "expected 1 to \(Limits.maxDestination) bytes")
-      }
-      return try terms.withdrawal(
-        of: try fields.money("amount"), to: destination, source: try fields.optionalText("source"))
     case "cancelWithdrawal":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "withdrawal"])
       return .cancelWithdrawal(number: try number(fields, "withdrawal"))

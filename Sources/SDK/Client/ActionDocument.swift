@@ -19,7 +19,8 @@ public struct ActionDocument: Sendable {
   public var mode: TransactionMode
   public var actions: [Action]
 
-  public init(_ document: JSONValue, terms: NetworkTerms) throws(CommandFailure) {
+  /// - Parameter cipher: Needed if the document `encryptsDestinations`.
+  public init(_ document: JSONValue, terms: NetworkTerms, cipher: DestinationCipher? = nil) throws(CommandFailure) {
     let fields = try JSONFields(document, at: "document", allowed: ["clientId", "mode", "actions"])
     clientID = try fields.optionalNumber("clientId")
     switch TypedName.match(try fields.optionalText("mode") ?? "allOrNothing", in: ["allOrNothing", "bestEffort"]) {
@@ -32,11 +33,14 @@ public struct ActionDocument: Sendable {
     }
     actions = []
     for (index, entry) in list.enumerated() {
-      actions.append(try Self.action(Self.withCanonicalType(entry), at: "actions[\(index)]", terms))
+      let entry = Self.withCanonicalType(entry)
+      let place = "actions[\(index)]"
+      let withdrawal = try Self.withdrawal(entry, at: place, terms)?.action(cipher: cipher, clientID: clientID)
+      actions.append(try withdrawal ?? Self.action(entry, at: place, terms))
     }
   }
 
-  private static func withCanonicalType(_ entry: JSONValue) -> JSONValue {
+  static func withCanonicalType(_ entry: JSONValue) -> JSONValue {
     let names: [String] = types.split { !$0.isLetter }.map { String($0) }
     guard var members: [String: JSONValue] = entry.object, let typed: String = members["type"]?.string else {
       return entry
@@ -69,7 +73,7 @@ public struct ActionDocument: Sendable {
       let fields = try JSONFields(entry, at: place, allowed: ["type", "to", "amount"])
       let to = try fields.account("to")
       return .transfer(to: to, amount: try fields.money("amount"))
-    case "withdraw", "cancelWithdrawal", "attest": return try custody(entry, at: place, terms)
+    case "cancelWithdrawal", "attest": return try custody(entry, at: place, terms)
     case "interchain": return try interchain(entry, at: place)
     case "privateBook": return try privateBook(entry, at: place)
     case "list": return .list(try listings(entry, at: place, terms))
@@ -183,7 +187,7 @@ public struct ActionDocument: Sendable {
         ? ["type", "key", "cancelOrders"]
         : ["type", "key", "scope", "until", "expiresAt", "underlyings", "orderNotional"])
     let key = PublicKey(words: try fields.account("key", noun: "a public key").words)
-    if isRevoked { return .revoke(key, cancelsOrders: try fields.flag("cancelOrders")) }
+    if isRevoked { return .revoke(key, cancelsOrders: try entry["cancelOrders"] == nil || fields.flag("cancelOrders")) }
     var scope: DelegationScope = []
     for name in try fields.texts("scope") {
       guard let one = DelegationScope.names.first(where: { $0.name == name.lowercased() })?.scope else {
@@ -202,8 +206,12 @@ public struct ActionDocument: Sendable {
     var underlyings: Set<UnderlyingID> = []
     if entry["underlyings"] != nil {
       for symbol in try fields.texts("underlyings") { underlyings.insert(try terms.underlying(symbol)) }
+      if underlyings.isEmpty { throw fields.refusal("underlyings", "expected at least one; omit it to allow all") }
     }
     let notional = try fields.optionalMoney("orderNotional")
+    if notional <= 0, try fields.optionalText("orderNotional") != nil {
+      throw fields.refusal("orderNotional", "must be above zero; omit it for no limit")
+    }
     return .delegate(
       Delegation(
         key: key, scope: scope, until: until, underlyings: underlyings.sorted(), orderNotional: notional),

@@ -34,6 +34,7 @@ public struct NodeClient: Sendable {
   let terms: NetworkTerms
   let timeout: Duration
   let prices: PriceGuard
+  let custodian: CustodianMemory = CustodianMemory()
 
   /// Connects and reads the network's terms.
   ///

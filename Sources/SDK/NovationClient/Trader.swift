@@ -42,8 +42,9 @@ public struct Trader: Sendable {
   public var address: String { accountID.address }
 
   /// Compares the prices with the marks, and throws `invalid` for one that looks mistyped, whatever `isStrict` says. Call it
-  /// before `sign`, which cannot read marks.
+  /// before `sign`, which can read neither marks nor the key to which a withdrawal's destination is encrypted.
   public func check(_ actions: [TradeAction]) async throws(NovationError) {
+    try await readCustodian(for: actions)
     try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false, refuses: true)
   }
 
@@ -54,7 +55,7 @@ public struct Trader: Sendable {
   public func sign(_ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil)
     throws(NovationError) -> SignedTransaction
   {
-    try sign(try parse(actions, mode), clientID: clientID)
+    try sign(try parse(actions, mode, clientID: clientID), clientID: clientID)
   }
 
   /// Checks the prices, signs the actions and sends them as `NodeClient.send` does. A repetition of a `clientID` is not
@@ -63,7 +64,8 @@ public struct Trader: Sendable {
   public func submit(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
   ) async throws(NovationError) -> Receipt {
-    let parsed = try parse(actions, mode)
+    try await readCustodian(for: actions)
+    let parsed = try parse(actions, mode, clientID: clientID)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false, refuses: isStrict)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
     return noting(receipt, of: parsed.actions)
@@ -134,14 +136,20 @@ public struct Trader: Sendable {
     return receipt
   }
 
-  private func parse(_ actions: [TradeAction], _ mode: Mode) throws(NovationError) -> ActionDocument {
+  private func readCustodian(for actions: [TradeAction]) async throws(NovationError) {
+    guard ActionDocument.encryptsDestinations(actions.map(\.document), terms: node.terms) else { return }
+    try await node.custodian.read(from: node.api, timeout: node.timeout)
+  }
+
+  private func parse(_ actions: [TradeAction], _ mode: Mode, clientID: UInt64? = nil) throws(NovationError) -> ActionDocument {
     if let place = actions.firstIndex(where: { MisleadingValues.amendsToZero($0.document) }) {
       throw .invalid(
         "actions[\(place)].quantity: must be above zero; omit it to keep the quantity, or cancel the order")
     }
-    let document: JSONValue = ["mode": .string(mode.rawValue), "actions": .array(actions.map(\.document))]
+    let document: JSONValue = ["mode": .string(mode.rawValue), "actions": .array(actions.map(\.document)), "clientId": clientID.map { .string(String($0)) } ?? .null]
+    let cipher = node.custodian.key.map { DestinationCipher(custodian: $0, signer: key.key) }
     do throws(CommandFailure) {
-      let parsed = try ActionDocument(document, terms: node.terms)
+      let parsed = try ActionDocument(document, terms: node.terms, cipher: cipher)
       MisleadingValues.warnings(in: document).forEach(onWarning)
       return parsed
     } catch {

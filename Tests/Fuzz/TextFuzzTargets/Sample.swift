@@ -126,7 +126,8 @@ enum Sample {
     {"type":"quote","quotes":[{\(call),"bidPrice":"5","bidQuantity":"1"}]},{"type":"lease","span":"30s"}
     {"type":"protect","underlying":"BTC","window":"1s","quantity":"5","vega":"9","trades":3,"freeze":"2s"}
     {"type":"transfer","to":"\(account)","amount":"5"},{"type":"fund","amount":"5"},{"type":"backstop","amount":"5"}
-    {"type":"withdraw","amount":"5","destination":"me","source":"bank"},{"type":"cancelWithdrawal","withdrawal":1}
+    {"type":"withdraw","amount":"5","destination":"me","source":"bank","public":true}
+    {"type":"cancelWithdrawal","withdrawal":1}
     {"type":"attest","number":1,"account":"\(account)","amount":"5"},{"type":"attest","withdrawal":1,"paid":true}
     {"type":"bid","account":"\(account)","sharePpm":500000,"leastReward":"1"}
     {"type":"createCombo","legs":[{\(future),"ratio":"-1"},{\(call),"ratio":"2"}]}

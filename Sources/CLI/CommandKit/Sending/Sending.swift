@@ -160,14 +160,15 @@ package struct SigningOptions: ParsableArguments {
   package func terms() async throws -> NetworkTerms { try await submit.terms() }
 
   /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
+  /// A command that has opened the key passes it as `opened`, so that its password is asked for once.
   package func send(
-    mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
+    with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
     hints: [RejectionCode: String] = [:],
-    adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
+    adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) async throws -> [Action]
   ) async throws {
-    let opened = try key.open(socket: submit.socket.socket)
+    let opened = try opened ?? key.open(socket: submit.socket.socket)
     let terms = try await submit.terms(isSealed: seal?.sealed == true)
-    let actions: [Action] = try actions(terms)
+    let actions: [Action] = try await actions(terms)
     let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
     var result = try await submit.submit(
       actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal)

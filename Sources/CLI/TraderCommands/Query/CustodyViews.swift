@@ -1,5 +1,6 @@
 // Withdrawals and rules of listing as people read them.
 
+import Client
 import CommandKit
 import Platform
 import Primitives
@@ -17,7 +18,8 @@ extension MarketView {
       let isAuthorised = entry["authorised"]?.bool == true
       let isHeld = !isAuthorised && entry["payableUntil"]?.string == nil
       table.add([
-        .init(entry.text("withdrawal")), .init(HumanText.decimal(entry.text("amount"))), .init(destination(entry)),
+        .init(entry.text("withdrawal")), .init(HumanText.decimal(entry.text("amount"))), 
+        .init(printable(destination(Hex.decode(entry.text("destination")) ?? []))),
         .init(entry["sourceName"]?.string ?? "custodian"),
         .init(isHeld ? "once reconciled" : HumanText.time(entry.text("payableFrom")), isAuthorised ? .green : .yellow),
         .init(entry["payableUntil"]?.string.map(HumanText.time) ?? ""), .init(entry.text("account")),
@@ -27,10 +29,8 @@ extension MarketView {
   }
 
   /// Text where it is one, else its hexadecimal digits.
-  private static func destination(_ entry: JSONValue) -> String {
-    let digits = entry.text("destination")
-    guard let bytes = Hex.decode(digits), let text = String(validating: bytes, as: UTF8.self) else { return digits }
-    return printable(text)
+  static func destination(_ bytes: [UInt8]) -> String {
+    DestinationCipher.isEncrypted(bytes) ? "(encrypted)" : String(validating: bytes, as: UTF8.self) ?? Hex.encode(bytes)
   }
 
   static func listingRules(_ document: JSONValue, _ style: Style) -> String {

@@ -77,24 +77,34 @@ extension KeyCommand {
       discussion:
         """
         The revocation takes effect before any order or payment that the key sends in the same block. The key's \
-        open orders, quotes and stops remain unless you cancel them, and the receipt counts them. They are those \
+        open orders, quotes and stops are cancelled, even if it was revoked before or has expired. They are those \
         that it was the last to place or amend. Each sub-account has its own delegations; name it with --subaccount.
 
-          novation key revoke bot --cancel-orders --key alice
+          novation key revoke bot --key alice
         """
     )
+
+    enum Orders: EnumerableFlag {
+      case cancelOrders, keepOrders, cancelAll
+
+      static func help(for choice: Orders) -> ArgumentHelp? {
+        switch choice {
+        case .cancelOrders: "Cancel the key's orders, quotes and stops."
+        case .keepOrders: "Leave them open, as when you replace a key that nobody has stolen."
+        case .cancelAll: "Cancel all orders and stops of the account. Before protocol version 4, orders name no key."
+        }
+      }
+    }
+
     @Argument(help: "Key name, address or public key.") var delegate: String
-    @Flag(help: "Also cancel the key's orders, quotes and stops, even if it was revoked before or has expired.")
-    var cancelOrders: Bool = false
-    @Flag(help: "Also cancel all orders and stops of the account. Before protocol version 4, orders name no key.")
-    var cancelAll: Bool = false
+    @Flag(exclusivity: .exclusive) var orders: Orders = .cancelOrders
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
       let key = try KeyCommand.publicKey(delegate, signing)
-      if cancelAll { return try await signing.send { _ in [.revoke(key), .cancel(.all)] } }
-      if cancelOrders { try await requireSigners() }
-      try await signing.send { _ in [.revoke(key, cancelsOrders: cancelOrders)] }
+      if orders == .cancelAll { return try await signing.send { _ in [.revoke(key), .cancel(.all)] } }
+      if orders == .cancelOrders { try await requireSigners() }
+      try await signing.send { _ in [.revoke(key, cancelsOrders: orders == .cancelOrders)] }
     }
 
     private func requireSigners() async throws {
@@ -104,7 +114,7 @@ extension KeyCommand {
       else { return }
       throw CommandFailure(
         .failed, "the key was not revoked: under protocol version \(version), orders do not name their key",
-        hint: "use --cancel-all, which cancels all of the account's orders, or omit --cancel-orders")
+        hint: "use --cancel-all, which cancels all of the account's orders, or --keep-orders")
     }
   }
 

@@ -48,33 +48,39 @@ struct WithdrawCommand: AsyncParsableCommand {
     discussion: """
       The amount is debited immediately. Once the withdrawal is authorised, `novation query withdrawal NUMBER \
       --proof --json` prints the proof that the custodian needs to pay it. Large withdrawals are authorised after \
-      a delay. An unpaid withdrawal is refunded. If the network has a vault, the destination is an Ethereum \
-      address; see `novation vault claim`.
+      a delay. An unpaid withdrawal is refunded. The destination is encrypted, so that only the custodian can read \
+      it. If the network has a vault, it is a public Ethereum address; see `novation vault claim`.
 
         novation withdraw --amount 500 --destination "DE02 1203 0000 0000 2020 51" --key alice
         novation withdraw cancel 7 --key alice
       """,
-    subcommands: [Request.self, Cancel.self], defaultSubcommand: Request.self)
+    subcommands: [Request.self, Cancel.self, Destination.self], defaultSubcommand: Request.self)
 
   struct Request: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "request", abstract: "Request a withdrawal.")
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @Option(help: "Payout address in the funding source's format, at most 128 bytes.") var destination: String
+    @Option(help: "Payout address in the funding source's format, at most \(DestinationCipher.textBytesMax) bytes.")
+    var destination: String
+    @Flag(
+      name: .customLong("public"),
+      help: "Publish the destination for ever, unencrypted. It is meant for a reference that the custodian has issued.")
+    var isPublic: Bool = false
     @Option(help: "Funding source that pays, as named in the genesis. (default: the first)") var source: String?
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
-      guard (1...Limits.maxDestination).contains(destination.utf8.count) else {
-        throw ValidationError(
-          "--destination has \(destination.utf8.count) bytes, but must have 1 to \(Limits.maxDestination).")
-      }
+      if destination.isEmpty { throw ValidationError("--destination is empty, but must say where to pay.") }
     }
 
     func run() async throws {
-      try await signing.send(clientID: clientId) { terms in
-        [try terms.withdrawal(of: amount.value, to: destination, source: source)]
+      let key = try signing.key.open(socket: signing.submit.socket.socket)
+      try await signing.send(with: key, clientID: clientId) { terms in
+        let request = try WithdrawalRequest(
+          of: amount.value, to: destination, source: source, isPublic: isPublic, terms: terms)
+        let cipher = request.isEncrypted ? try await signing.submit.destinationCipher(for: key) : nil
+        return [try request.action(cipher: cipher, clientID: clientId)]
       }
     }
   }
@@ -86,5 +92,11 @@ struct WithdrawCommand: AsyncParsableCommand {
     @OptionGroup var signing: SigningOptions
 
     func run() async throws { try await signing.send { _ in [.cancelWithdrawal(number: number)] } }
+  }
+}
+
+extension SubmitOptions {
+  func destinationCipher(for signer: any KeyHolder) async throws -> DestinationCipher {
+    DestinationCipher(custodian: try await api().custodian(timeout: timeout.timeout.duration), signer: signer)
   }
 }

@@ -70,7 +70,9 @@ struct SubmitCommand: AsyncParsableCommand {
     access.password = password
     let opened = try access.open(socket: options.socket.socket)
     let terms = try await options.terms(isSealed: seal.sealed)
-    let actions = try ActionDocument(document, terms: terms)
+    let isEncrypted = ActionDocument.encryptsDestinations(document["actions"]?.array ?? [], terms: terms)
+    let cipher = isEncrypted ? try await options.destinationCipher(for: opened) : nil
+    let actions = try ActionDocument(document, terms: terms, cipher: cipher)
     for warning in MisleadingValues.warnings(in: document) { Terminal.warn(warning) }
     try await options.report(
       try await options.submit(

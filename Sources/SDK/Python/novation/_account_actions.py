@@ -34,17 +34,25 @@ class Transfer(Action):
 class Withdraw(Action):
     """Requests a payout. `source` is an index in `custody.sources` of the genesis.
 
-    If that source is a vault, `destination` must be an Ethereum address. One in mixed case must have its checksum.
+    `destination` has at most 79 bytes, and is encrypted to the custodian. With `public` everybody can read it for
+    ever, which is meant for a reference that the custodian has issued. If the source is a vault, the destination is
+    always public, and must be an Ethereum address with its checksum.
     """
 
     amount: Amount
     destination: str
     source: int = 0
+    _: KW_ONLY
+    public: bool = False
 
     def _encode(self, names: Names) -> bytes:
+        """A trader checks the fields with this, and then replaces the bytes unless the destination is to be public."""
         if not isinstance(self.destination, str) or not 1 <= len(self.destination.encode()) <= 128:
             raise InvalidInput("destination must be a str of 1 to 128 bytes")
-        fields = money(self.amount, "amount") + sized(self.destination.encode())
+        return self._encode_to(self.destination.encode())
+
+    def _encode_to(self, destination: bytes) -> bytes:
+        fields = money(self.amount, "amount") + sized(destination)
         return b"\4" + fields if self.source == 0 else bytes([210]) + fields + unsigned(self.source, 1, "source")
 
 
@@ -95,11 +103,11 @@ class Delegate(Action):
 
 @dataclass(frozen=True)
 class Revoke(Action):
-    """Ends a delegation. The key's orders and triggers stay, unless `cancel_orders` is set."""
+    """Ends a delegation, and cancels the key's orders, quotes and triggers unless `cancel_orders` is False."""
 
     key: str
     _: KW_ONLY
-    cancel_orders: bool = False
+    cancel_orders: bool = True
 
     def _encode(self, names: Names) -> bytes:
         return bytes([225 if self.cancel_orders else 19]) + account_bytes(self.key, "key")

@@ -150,7 +150,8 @@ import Wire
         {"type":"cancel","underlying":"BTC"}, {"type":"cancel","clientId":3}, {"type":"cancel","label":7},
         {"type":"amend","clientId":3,"quantity":"1","price":"2"},
         {"type":"protect","underlying":"BTC","window":"5s","quantity":"10","delta":"2","vega":"500","trades":9},
-        {"type":"transfer","to":"\(to)","amount":"0.000001"}, {"type":"withdraw","amount":"5","destination":"x"}]}
+        {"type":"transfer","to":"\(to)","amount":"0.000001"},
+        {"type":"withdraw","amount":"5","destination":"x","public":true}]}
       """)
     #expect(document.mode == .bestEffort && document.clientID == 7)
     let option = try terms.instrument("BTC-27MAR26-100000-C")
@@ -185,7 +186,7 @@ import Wire
           JSONValue.self,
           Array(
             """
-            {"actions":[{"type":"withdraw","amount":"5","destination":"x","source":"chain"},
+            {"actions":[{"type":"withdraw","amount":"5","destination":"x","source":"chain","public":true},
               {"type":"cancelWithdrawal","withdrawal":7},
               {"type":"attest","source":"bank","number":17,"account":"\(text)","amount":"2"},
               {"type":"attest","withdrawal":"7","paid":false},
@@ -231,16 +232,19 @@ import Wire
       """
       {"actions":[{"type":"delegate","key":"\(text)","scope":["trade","cancel"],"until":"12","underlyings":["BTC"],
         "orderNotional":"5000"}, {"type":"delegate","key":"\(text)","scope":["cancel"],"until":1},
-        {"type":"revoke","key":"\(text)"}]}
+        {"type":"revoke","key":"\(text)"}, {"type":"revoke","key":"\(text)","cancelOrders":false}]}
       """)
     #expect(
       document.actions == [
         .delegate(
           Delegation(key: key, scope: [.trade, .cancel], until: 12, underlyings: [0], orderNotional: 5_000_000_000)),
-        .delegate(Delegation(key: key, scope: .cancel, until: 1)), .revoke(key),
+        .delegate(Delegation(key: key, scope: .cancel, until: 1)), .revoke(key, cancelsOrders: true), .revoke(key),
       ])
     #expect(try refusal(#"{"type":"revoke","key":"7"}"#)?.contains("64 hexadecimal") == true)
     let start = #"{"type":"delegate","key":""# + text + #"","#
+    for limit in [#""orderNotional":"0""#, #""underlyings":[]"#] {
+      #expect(try refusal(start + #""scope":["trade"],"until":1,\#(limit)}"#)?.contains("omit it") == true)
+    }
     #expect(
       try refusal(start + #""scope":"trade","until":1}"#)
         == "actions[0].scope: expected a list of strings, found \"trade\"")
@@ -317,7 +321,7 @@ import Wire
     ),
     (
       #"{"type":"withdraw","amount":"1","destination":""}"#,
-      "actions[0].destination: expected 1 to 128 bytes, found \"\""
+      "actions[0].destination: must say where to pay, found \"\""
     ),
     (#"{"type":"amend","order":1,"quantity":"1","price":"1","pirce":"1"}"#, "actions[0].pirce: unknown key"),
     (

@@ -117,13 +117,15 @@ import VaultServices
   @Test func `VAULT-3: only a vault's destinations are checked`() throws {
     let terms = NetworkTerms(chain: .zero, underlyings: [], sources: ["usdc-vault", "vault", "usdc-vault-2"])
     let address = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed"
+    func request(to destination: String, source: String?) throws -> WithdrawalRequest {
+      try WithdrawalRequest(of: 5, to: destination, source: source, isPublic: false, terms: terms)
+    }
     #expect(
-      try terms.withdrawal(of: 5, to: address, source: nil)
+      try request(to: address, source: nil).action(cipher: nil, clientID: nil)
         == .withdraw(amount: 5, destination: Array(address.utf8), source: 0))
-    #expect(
-      try terms.withdrawal(of: 5, to: "a", source: "vault") == .withdraw(amount: 5, destination: [0x61], source: 1))
+    #expect(try request(to: "a", source: "vault").isEncrypted)
     for source in [nil, "usdc-vault-2"] {
-      #expect(throws: CommandFailure.self) { try terms.withdrawal(of: 5, to: address.dropLast() + "e", source: source) }
+      #expect(throws: CommandFailure.self) { try request(to: address.dropLast() + "e", source: source) }
     }
   }
 }
