@@ -35,8 +35,11 @@ public struct ActionDocument: Sendable {
     for (index, entry) in list.enumerated() {
       let entry = Self.withCanonicalType(entry)
       let place = "actions[\(index)]"
-      let withdrawal = try Self.withdrawal(entry, at: place, terms)?.action(cipher: cipher, clientID: clientID)
-      actions.append(try withdrawal ?? Self.action(entry, at: place, terms))
+      if let withdrawal = try Self.withdrawal(entry, at: place, terms) {
+        actions.append(try withdrawal.action(cipher: cipher, clientID: clientID))
+      } else {
+        actions.append(try Self.action(entry, at: place, terms))
+      }
     }
   }
 
@@ -187,7 +190,9 @@ public struct ActionDocument: Sendable {
         ? ["type", "key", "cancelOrders"]
         : ["type", "key", "scope", "until", "expiresAt", "underlyings", "orderNotional"])
     let key = PublicKey(words: try fields.account("key", noun: "a public key").words)
-    if isRevoked { return .revoke(key, cancelsOrders: try entry["cancelOrders"] == nil || fields.flag("cancelOrders")) }
+    if isRevoked {
+      return .revoke(key, cancelsOrders: entry["cancelOrders"] == nil ? true : try fields.flag("cancelOrders"))
+    }
     var scope: DelegationScope = []
     for name in try fields.texts("scope") {
       guard let one = DelegationScope.names.first(where: { $0.name == name.lowercased() })?.scope else {
@@ -208,9 +213,11 @@ public struct ActionDocument: Sendable {
       for symbol in try fields.texts("underlyings") { underlyings.insert(try terms.underlying(symbol)) }
       if underlyings.isEmpty { throw fields.refusal("underlyings", "expected at least one; omit it to allow all") }
     }
-    let notional = try fields.optionalMoney("orderNotional")
-    if notional <= 0, try fields.optionalText("orderNotional") != nil {
-      throw fields.refusal("orderNotional", "must be above zero; omit it for no limit")
+    var notional: Amount = 0
+    if try fields.optionalText("orderNotional") != nil {
+      notional = try fields.typed("orderNotional") { try Delegation.orderNotional(typed: $0) }
+    } else if scope.contains(.trade) {
+      throw fields.refusal("orderNotional", "a key that trades needs a limit: give it in USD, or as \"unlimited\"")
     }
     return .delegate(
       Delegation(

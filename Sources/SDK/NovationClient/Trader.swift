@@ -66,6 +66,7 @@ public struct Trader: Sendable {
   ) async throws(NovationError) -> Receipt {
     try await readCustodian(for: actions)
     let parsed = try parse(actions, mode, clientID: clientID)
+    try await checkDeposits(actions)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false, refuses: isStrict)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
     return noting(receipt, of: parsed.actions)
@@ -136,17 +137,32 @@ public struct Trader: Sendable {
     return receipt
   }
 
+  private func checkDeposits(_ actions: [TradeAction]) async throws(NovationError) {
+    guard isStrict else { return }
+    let deposits = DepositGuard(api: node.api, timeout: node.timeout, override: "set the trader's isStrict to false")
+    do throws(CommandFailure) {
+      try await deposits.check(actions.map(\.document))
+    } catch {
+      throw error.code == .unreachable ? .unreachable(error.message) : .invalid(error.description)
+    }
+  }
+
   private func readCustodian(for actions: [TradeAction]) async throws(NovationError) {
     guard ActionDocument.encryptsDestinations(actions.map(\.document), terms: node.terms) else { return }
     try await node.custodian.read(from: node.api, timeout: node.timeout)
   }
 
-  private func parse(_ actions: [TradeAction], _ mode: Mode, clientID: UInt64? = nil) throws(NovationError) -> ActionDocument {
+  private func parse(_ actions: [TradeAction], _ mode: Mode, clientID: UInt64? = nil) throws(NovationError)
+    -> ActionDocument
+  {
     if let place = actions.firstIndex(where: { MisleadingValues.amendsToZero($0.document) }) {
       throw .invalid(
         "actions[\(place)].quantity: must be above zero; omit it to keep the quantity, or cancel the order")
     }
-    let document: JSONValue = ["mode": .string(mode.rawValue), "actions": .array(actions.map(\.document)), "clientId": clientID.map { .string(String($0)) } ?? .null]
+    let document: JSONValue = [
+      "mode": .string(mode.rawValue), "actions": .array(actions.map(\.document)),
+      "clientId": clientID.map { .string(String($0)) } ?? .null,
+    ]
     let cipher = node.custodian.key.map { DestinationCipher(custodian: $0, signer: key.key) }
     do throws(CommandFailure) {
       let parsed = try ActionDocument(document, terms: node.terms, cipher: cipher)

@@ -175,7 +175,9 @@ class SwapScriptTests(unittest.TestCase):
             self.assert_refused(self.claim_any(self.transaction(COIN)), reason)
 
     def test_the_payee_must_be_on_the_locks_chain(self) -> None:
-        self.assert_refused(self.claim_any(self.transaction(COIN), "--to", address(b"e" * 20, "bc")), "starts with rltc1")
+        self.assert_refused(
+            self.claim_any(self.transaction(COIN), "--to", address(b"e" * 20, "bc")), "starts with rltc1"
+        )
 
     def test_damaged_funding_is_refused(self) -> None:
         whole = self.transaction(COIN)

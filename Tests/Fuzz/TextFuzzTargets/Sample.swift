@@ -133,7 +133,7 @@ enum Sample {
     {"type":"createCombo","legs":[{\(future),"ratio":"-1"},{\(call),"ratio":"2"}]}
     {"type":"negotiate","quotes":[{"bytes":"\(Hex.encode(quote.wireBytes))","quantity":"0.1"}]}
     {"type":"delegate","key":"\(account)","scope":["trade"],"until":99,"underlyings":["BTC"],"orderNotional":"5"}
-    {"type":"delegate","key":"\(account)","scope":["trade"],"expiresAt":"2027-03-26T08:00:00Z"}
+    {"type":"delegate","key":"\(account)","scope":["cancel"],"expiresAt":"2027-03-26T08:00:00Z"}
     {"type":"revoke","key":"\(account)"},{"type":"setState",\(future),"state":"halted"}
     {"type":"trigger",\(trigger)},{"type":"link","kind":"oneCancelsOther","order":{\(order)},"triggers":[{\(trigger)}]}
     {"type":"openSubAccount","number":1},{"type":"setMarginMode","mode":"standard"}

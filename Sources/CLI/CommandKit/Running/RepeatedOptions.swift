@@ -34,7 +34,9 @@ enum RepeatedOptions {
     guard values.values.contains(where: { $0.count > 1 }) else { return }
     let help = JSONText.parse(Help.self, Array(command._dumpHelp().utf8))
     for option in help?.command.arguments ?? [] where option.kind == "option" && !option.isRepeating {
-      guard let name = option.names?.map(\.name).first(where: { values[$0[...], default: []].count > 1 }) else { continue }
+      guard let name = option.names?.map(\.name).first(where: { values[$0[...], default: []].count > 1 }) else {
+        continue
+      }
       throw CommandFailure(.usage, "--\(name) is given more than once, with different values", hint: "give it once")
     }
   }

@@ -162,7 +162,8 @@ package struct SigningOptions: ParsableArguments {
   /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
   /// A command that has opened the key passes it as `opened`, so that its password is asked for once.
   package func send(
-    with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
+    with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil,
+    seal: SealOptions? = nil,
     hints: [RejectionCode: String] = [:],
     adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) async throws -> [Action]
   ) async throws {

@@ -24,7 +24,7 @@ extension ValidatorCommand.Propose {
           novation validator propose correction --number 3 --account alice --amount 700 --new-account bob \\
             --key identity.key
         """)
-    @Option(help: "Funding source, as named in the genesis. (default: the first)") var source: String?
+    @Option(help: "Funding source, as named in the genesis. (default: the only one)") var source: String?
     @Option(help: "The deposit's number.") var number: UInt64?
     @Option(help: "In place of --number: the deposit's reference, if a program has booked it without a number.")
     var reference: String?
@@ -63,6 +63,9 @@ extension ValidatorCommand.Propose {
       }
       let sourceID = try terms.source(source)
       let keys = KeyLocator(socket: socket.socket)
+      if let newAccount {
+        try await options.signing.submit.depositGuard?.check(try keys.account(newAccount), givenAs: newAccount)
+      }
       let sign: Amount = payout == nil ? 1 : -1
       let correction = BookingCorrection(
         source: sourceID, reference: bookingReference(source: sourceID),

@@ -24,7 +24,7 @@ struct AttestCommand: AsyncParsableCommand {
     subcommands: [DepositWord.self, Reverse.self, Payment.self])
 
   struct DepositOptions: ParsableArguments {
-    @Option(help: "Funding source, as named in the genesis. (default: the first)") var source: String?
+    @Option(help: "Funding source, as named in the genesis. (default: the only one)") var source: String?
     @Option(help: "The source's deposit number, starting at 1; each is credited once.") var number: UInt64
     @Option(help: "Credited account: a key name, a sub-account such as alice/1, an address or an account ID.")
     var account: String
@@ -39,9 +39,10 @@ struct AttestCommand: AsyncParsableCommand {
     }
 
     func send(sign: Amount) async throws {
-      let account = try KeyLocator(socket: signing.submit.socket.socket).account(account)
+      let id = try KeyLocator(socket: signing.submit.socket.socket).account(account)
+      if sign * amount.value > 0 { try await signing.submit.depositGuard?.check(id, givenAs: account) }
       try await signing.send { terms in
-        [try terms.deposit(sign * amount.value, for: account, number: number, source: source)]
+        [try terms.deposit(sign * amount.value, for: id, number: number, source: source)]
       }
     }
   }

@@ -28,7 +28,7 @@ extension LinkCommand {
     @Option(
       help: """
         The least USD that must come with them. A future's gain or loss between its mark now and its mark at \
-        sending counts too. (default: 0)
+        sending counts too.
         """)
     var amount: MoneyArgument?
     @Option(help: "How long the authorisation is valid, such as 60s or 2h, at most 24h.") var within: String = "10m"
@@ -44,6 +44,10 @@ extension LinkCommand {
     func validate() throws {
       if position.isEmpty, amount != nil {
         throw ValidationError("Cash alone needs no authorisation; give --position.")
+      }
+      if !position.isEmpty, amount == nil {
+        throw ValidationError(
+          "Give --amount, the least cash that must come with the positions; 0 takes them without any.")
       }
       _ = try span()
     }

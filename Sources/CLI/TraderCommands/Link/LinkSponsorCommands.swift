@@ -50,7 +50,8 @@ extension LinkCommand {
     @Option(help: ArgumentHelp("The other network; see `novation link identity`.", valueName: "chain:key"))
     var peer: NetworkIdentity
     @Option(help: "Number of your sub-account that becomes the link account.") var subaccount: UInt8
-    @Option(help: "The link account on the other network. (default: the same as here)") var peerAccount: String?
+    @Option(help: "Address of the link account on the other network. (default: the same as here)")
+    var peerAccount: String?
     @OptionGroup var terms: LinkTermsOptions
     @Option(help: "The highest opening fee to pay, in USD. (default: 1000)") var maxFee: MoneyArgument?
     @OptionGroup var key: KeyOption
@@ -59,6 +60,13 @@ extension LinkCommand {
     func validate() throws {
       guard (1...Limits.maxSubAccounts).contains(subaccount) else {
         throw ValidationError("--subaccount is \(subaccount), but must be from 1 to \(Limits.maxSubAccounts).")
+      }
+      if let peerAccount, AccountID(hex: TypedID.digits(String(peerAccount.prefix { $0 != "/" }))) != nil {
+        throw ValidationError(
+          """
+          --peer-account has no checksum, and a typing error would waste the opening fee. Give the address that \
+          `novation account sub id --address` prints on the other network.
+          """)
       }
       guard terms.allowance != nil || (terms.outbound != nil && terms.inbound != nil) else {
         throw ValidationError("Give --allowance, or both --outbound and --inbound. A later raise takes a day.")

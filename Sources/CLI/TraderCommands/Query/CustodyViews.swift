@@ -18,7 +18,7 @@ extension MarketView {
       let isAuthorised = entry["authorised"]?.bool == true
       let isHeld = !isAuthorised && entry["payableUntil"]?.string == nil
       table.add([
-        .init(entry.text("withdrawal")), .init(HumanText.decimal(entry.text("amount"))), 
+        .init(entry.text("withdrawal")), .init(HumanText.decimal(entry.text("amount"))),
         .init(printable(destination(Hex.decode(entry.text("destination")) ?? []))),
         .init(entry["sourceName"]?.string ?? "custodian"),
         .init(isHeld ? "once reconciled" : HumanText.time(entry.text("payableFrom")), isAuthorised ? .green : .yellow),

@@ -84,7 +84,8 @@ struct SwapCommand: AsyncParsableCommand {
     func validate() throws {
       guard (amount != nil) != revealed else {
         throw ValidationError(
-          "A claim publishes the secret. Give either the agreed --amount, or --revealed if the secret is public already.")
+          "A claim publishes the secret. Give either the agreed --amount, or --revealed if the secret is public already."
+        )
       }
       guard let amount else {
         if to != nil || atLeast != nil { throw ValidationError("--to and --at-least need --amount.") }

@@ -15,14 +15,21 @@ enum ScopeArgument: String, WordArgument {
   }
 }
 
+struct NotionalArgument: TypedArgument {
+  /// 0 for no limit.
+  let value: Amount
+
+  init(typed text: String) throws(TypedValueError) { value = try Delegation.orderNotional(typed: text) }
+}
+
 extension KeyCommand {
   struct Delegate: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "delegate", abstract: "Authorise another key to sign for your account, with limits and an expiry.",
       discussion: """
         Delegating to the same key again replaces its terms. The holder uses the key with --on-behalf-of \
-        YOUR_ACCOUNT. A key that can trade can also lose money, so set limits and avoid granting the withdraw \
-        scope.
+        YOUR_ACCOUNT. A key that can trade can also lose money, and one with the transfer or withdraw scope can \
+        take it.
 
           novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --for 30d --key alice
         """)
@@ -31,7 +38,8 @@ extension KeyCommand {
     var scope: [ScopeArgument] = [.trade]
     @Option(parsing: .upToNextOption, help: "Underlyings that the key may trade. (default: all)") var underlying:
       [String] = []
-    @Option(help: "Maximum notional of one order at the index price, in USD.") var orderNotional: MoneyArgument?
+    @Option(help: "Maximum notional of one order at the index price, in USD, or unlimited. The trade scope needs it.")
+    var orderNotional: NotionalArgument?
     @Option(
       name: .customLong("for"), help: "Time from now for which the delegation is valid, such as 30d.",
       transform: SpanArgument.read)
@@ -46,8 +54,8 @@ extension KeyCommand {
       }
       try lifetime?.require(in: Duration64.second...3_650 * Duration64.day, "--for")
       if let blocks, blocks == 0 { throw ValidationError("--blocks is 0, but must be above zero.") }
-      if let orderNotional, orderNotional.value <= 0 {
-        throw ValidationError("--order-notional is \(orderNotional), but must be above zero; omit it for no limit.")
+      if orderNotional == nil, scope.contains(.trade) {
+        throw ValidationError("A key that trades needs a limit: give --order-notional in USD, or as unlimited.")
       }
     }
 

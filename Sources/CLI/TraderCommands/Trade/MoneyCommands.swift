@@ -65,7 +65,7 @@ struct WithdrawCommand: AsyncParsableCommand {
       name: .customLong("public"),
       help: "Publish the destination for ever, unencrypted. It is meant for a reference that the custodian has issued.")
     var isPublic: Bool = false
-    @Option(help: "Funding source that pays, as named in the genesis. (default: the first)") var source: String?
+    @Option(help: "Funding source that pays, as named in the genesis. (default: the only one)") var source: String?
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 

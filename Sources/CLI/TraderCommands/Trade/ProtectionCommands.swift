@@ -21,7 +21,7 @@ struct LiquidationCommand: AsyncParsableCommand {
         positions.
         """)
     @Option(help: "Account in liquidation: a key name or account ID.") var account: String
-    @Option(help: "Percentage of each position to take over, such as 50 or 12.5%. (default: 100)") var percent: Share?
+    @Option(help: "Percentage of each position to take over, such as 50 or 12.5%.") var percent: Share
     @Option(help: "Reject the bid if the reward for your share is below this amount in USD.") var leastReward:
       MoneyArgument?
     @OptionGroup var signing: SigningOptions
@@ -45,7 +45,7 @@ struct LiquidationCommand: AsyncParsableCommand {
       try await signing.send { _ in
         [
           .bid(
-            LiquidationBid(account: debtor, share: percent?.value ?? 1_000_000, leastReward: leastReward?.value ?? 0))
+            LiquidationBid(account: debtor, share: percent.value, leastReward: leastReward?.value ?? 0))
         ]
       }
     }

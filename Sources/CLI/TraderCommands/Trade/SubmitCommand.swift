@@ -73,6 +73,7 @@ struct SubmitCommand: AsyncParsableCommand {
     let isEncrypted = ActionDocument.encryptsDestinations(document["actions"]?.array ?? [], terms: terms)
     let cipher = isEncrypted ? try await options.destinationCipher(for: opened) : nil
     let actions = try ActionDocument(document, terms: terms, cipher: cipher)
+    try await options.depositGuard?.check(document["actions"]?.array ?? [])
     for warning in MisleadingValues.warnings(in: document) { Terminal.warn(warning) }
     try await options.report(
       try await options.submit(

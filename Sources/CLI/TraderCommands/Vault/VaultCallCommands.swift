@@ -62,8 +62,8 @@ extension VaultCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "deposit", abstract: "Print the two calls with which your wallet deposits USDC.",
       discussion: """
-        The account is credited once Ethereum has finalized the deposit, after about 15 minutes. Never send tokens \
-        to the vault by a plain transfer, which names no account.
+        The account is credited once Ethereum has finalized the deposit, after about 15 minutes. A plain \
+        transfer of tokens to the vault names no account, and credits nobody.
         """)
 
     @Option(help: "Credited account: a key name, a sub-account such as alice/1, an address or an account ID.")
@@ -73,6 +73,7 @@ extension VaultCommand {
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption
     @OptionGroup var json: JSONFlag
+    @OptionGroup var strictness: StrictFlag
 
     func validate() throws {
       guard (VaultCall.depositMin...Limits.maxTransfer).contains(amount.value) else {
@@ -114,8 +115,7 @@ extension VaultCommand {
       if isNew, let totals, totals.nextAccount >= Limits.maxAccounts {
         throw CommandFailure(.failed, "the network can open no more accounts", hint: "deposit to an existing one")
       }
-      progress.finish()
-      if isNew { Terminal.warn("the deposit opens a new account, so make sure that you have the key of \(id.address)") }
+      if isNew { try await strictness.depositGuard(at: api, timeout: patience)?.check(id, givenAs: account) }
       return (terms.chain, report.token)
     }
   }

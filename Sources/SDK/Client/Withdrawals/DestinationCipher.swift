@@ -45,7 +45,9 @@ public struct DestinationCipher: Sendable {
     guard let recipient = Ed25519.agreementKey(of: custodian),
       let oneTimeKey = try oneTimeKey(for: padded, amount: amount, clientID: clientID),
       let box = SealedBox.seal(padded, to: recipient, oneTimeKey: oneTimeKey)
-    else { throw CommandFailure(.failed, "nothing was signed: the custodian's key \(custodian.hex) is not a valid key") }
+    else {
+      throw CommandFailure(.failed, "nothing was signed: the custodian's key \(custodian.hex) is not a valid key")
+    }
     return [Self.mark] + box
   }
 

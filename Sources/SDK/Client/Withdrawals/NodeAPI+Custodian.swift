@@ -14,14 +14,15 @@ extension NodeAPI {
   public func custodian(timeout: Duration) async throws(CommandFailure) -> PublicKey {
     guard let pin, let groupKey = pin.groupKey else {
       let document = try await read(RequestPath("genesis"), timeout: timeout)
-      guard let key = PublicKey(hex: document.text("custodian")) else {
+      guard let key = PublicKey(hex: document["custodian"]?.string ?? "") else {
         throw Self.failure(.malformed("/v1/genesis lacks custodian"))
       }
       return key
     }
     let (genesis, _) = try await terms(under: pin, timeout: timeout)
     let name = RecordName(ClearingTable.amendments, SingletonKey())
-    let records = try await certifiedRecords([name, .totals], timeout: timeout)
+    let height = try await head(timeout: timeout).height
+    let records = try await certifiedRecords([name, .totals], atLeast: height, timeout: timeout)
     // A network that has never been amended has no such record, and the proof shows that too.
     let amendments = records[name]?.value == nil ? MarketAmendments() : records[name]?.decode(MarketAmendments.self)
     guard (try? records.verify(chain: genesis.chain, groupKey: groupKey)) != nil,

@@ -20,13 +20,7 @@ public struct WithdrawalRequest: Sendable {
     self.destination = destination
     source = try terms.source(name)
     isEncrypted = !isPublic && !terms.isVault(source)
-    do {
-      if terms.isVault(source) { _ = try EthereumAddress(destination) }
-    } catch {
-      throw CommandFailure(
-        .failed, "the destination \"\(printable(destination))\" \(error)",
-        hint: "the vault pays USDC on Ethereum; copy the address again from your wallet")
-    }
+    if terms.isVault(source) { try Self.requireChecksummedAddress(destination) }
     let bytesMax = isEncrypted ? DestinationCipher.textBytesMax : Limits.maxDestination
     guard (1...bytesMax).contains(destination.utf8.count) else {
       throw CommandFailure(
@@ -42,11 +36,28 @@ public struct WithdrawalRequest: Sendable {
     guard isEncrypted else { return .withdraw(amount: amount, destination: Array(destination.utf8), source: source) }
     guard let cipher else {
       throw CommandFailure(
-        .failed, "the destination cannot be encrypted, because the custodian's key has not been read in the last minute",
+        .failed,
+        "the destination cannot be encrypted, because the custodian's key has not been read in the last minute",
         hint: "call the trader's `check` before `sign`")
     }
     let encrypted = try cipher.encrypt(destination, amount: amount, clientID: clientID)
     return .withdraw(amount: amount, destination: encrypted, source: source)
+  }
+
+  private static func requireChecksummedAddress(_ destination: String) throws(CommandFailure) {
+    let address: EthereumAddress
+    do {
+      address = try EthereumAddress(destination)
+    } catch {
+      throw CommandFailure(
+        .failed, "the destination \"\(printable(destination))\" \(error)",
+        hint: "the vault pays USDC on Ethereum; copy the address again from your wallet")
+    }
+    guard destination == address.description else {
+      throw CommandFailure(
+        .failed, "the destination \(destination) is all in one case, so it has no checksum to show a typing error",
+        hint: "copy it from your wallet with its capitals; if you have compared every digit, give it as \(address)")
+    }
   }
 }
 

@@ -27,7 +27,7 @@ extension NetworkTests {
       }
 
       let booking = "--number 9001 --account \(stranger) --amount 500"
-      expect("attest deposit \(booking)", by: "custodian", ["deposit", "500.000000", stranger])
+      expect("attest deposit \(booking) --no-strict", by: "custodian", ["deposit", "500.000000", stranger])
       expect("attest reverse \(booking)", by: "custodian", ["reversal", "500.000000", stranger])
       for (option, kind) in [("", "payout"), (" --refused", "refusedPayout")] {
         let request = expect(

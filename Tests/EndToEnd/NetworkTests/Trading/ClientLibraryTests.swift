@@ -109,7 +109,11 @@ extension NetworkTests {
       let key = try TradingKey(seed: [UInt8](repeating: 9, count: 32))
       let bot = try Trader(node, key: key, account: owner.account)
       try await owner.submit([
-        TradeAction(json: #"{"type": "delegate", "key": "\#(key.publicKey)", "scope": ["trade"], "until": 1000000}"#)
+        TradeAction(
+          json: """
+            {"type": "delegate", "key": "\(key.publicKey)", "scope": ["trade"], "until": 1000000,
+             "orderNotional": "unlimited"}
+            """)
       ])
       let order: TradeAction = .place(.buy, 1, of: future, at: low)
       let sealed = try await bot.submitSealed([order], clientID: 3, withProof: true)

@@ -59,13 +59,22 @@ extension NetworkTests {
       #expect(shown.output.contains("DELEGATED TO") && shown.output.contains("BTC, ETH"), shown.summary)
 
       let revoked = devnet.ask(["key", "revoke", devnet.account("bob"), "--key", devnet.keyPath("alice")])
-      #expect(revoked.code == 0, revoked.summary)
+      #expect(revoked.code == 0 && revoked.json["orders"].list.map { $0["id"].text } == [order], revoked.summary)
+      #expect(devnet.ask(["query", "account", devnet.account("alice")]).json["orders"].list.isEmpty)
       #expect(delegations().isEmpty && buy("0.001").code == 1)
       let again = devnet.ask(["key", "revoke", devnet.account("bob"), "--key", devnet.keyPath("alice")])
       #expect(again.code == 1 && again.json["error"]["code"].text == "unknownKey", again.summary)
     }
 
+    @Test func aKeyThatTradesNeedsALimit() {
+      for limit in [[], ["--order-notional", "0"]] {
+        let refused = delegate(["--blocks", "5"] + limit)
+        #expect(refused.code == 2 && refused.error.contains("unlimited"), refused.summary)
+      }
+    }
+
     @Test func termsWithoutAnEndAreRefused() {
+      func delegate(_ terms: [String]) -> Program.Result { self.delegate(terms + ["--order-notional", "unlimited"]) }
       #expect(delegate([]).code == 2)
       #expect(delegate(["--blocks", "0"]).code == 2)
       #expect(delegate(["--blocks", "5", "--until-height", "9"]).code == 2)

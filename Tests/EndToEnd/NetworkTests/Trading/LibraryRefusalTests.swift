@@ -41,7 +41,8 @@ extension NetworkTests {
       let (node, owner) = try await (connect(), trader("alice").address)
       let key = try TradingKey(seed: Array(repeating: 88, count: 32))
       let given = devnet.ask([
-        "key", "delegate", key.publicKey, "--scope", "trade", "--for", "1d", "--key", devnet.keyPath("alice"),
+        "key", "delegate", key.publicKey, "--order-notional", "unlimited", "--for", "1d", "--key",
+        devnet.keyPath("alice"),
       ])
       #expect(given.code == 0, given.summary)
       let bot = try Trader(node, key: key)

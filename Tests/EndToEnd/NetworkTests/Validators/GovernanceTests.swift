@@ -32,7 +32,7 @@ extension NetworkTests {
         novation query transaction "$HASH" --proof --json --socket "$D/node1/novation.sock" | novation verify - $PINS
       done
       novation query position bob --socket "$D/node1/novation.sock"
-      novation key delegate vault --for 30d --key bob
+      novation key delegate vault --order-notional unlimited --for 30d --key bob
       novation query account bob
       """#
 

@@ -76,7 +76,7 @@ extension NetworkTests {
       for (node, name) in ["op0", "op1", "op2", "lost"].enumerated() {
         try must("validator operator-key agent:\(name) \(identity(node))", devnet)
       }
-      try must("key delegate agent:bot --scope trade --for 1h \(identity(0))", devnet)
+      try must("key delegate agent:bot --order-notional unlimited --for 1h \(identity(0))", devnet)
       for vote in ["propose underlying SOL", "dismiss agent:vault"] {
         expect(ask("validator \(vote) \(identity(0))", devnet), fails: "has named an operator key")
         expect(ask("validator \(vote) --key agent:bot", devnet), fails: "a delegated key cannot vote")

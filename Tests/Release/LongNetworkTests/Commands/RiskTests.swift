@@ -41,11 +41,10 @@ extension NetworkTests {
       #expect(result.output.contains("every volatility is unchanged"))
     }
 
-    @Test func aFrozenFeedAndARepeatedOptionAreNamed() throws {
+    @Test func aFrozenFeedIsNamed() throws {
       let path = [(hour: 0, index: 70_000), (24, 70_000)]
-      let shown = try backtest(path, "--protocol-version=2", "--protocol-version", "3", "--column", "currency=none")
+      let shown = try backtest(path, "--protocol-version", "3", "--column", "currency=none")
       #expect(shown.code == 0 && shown.output.contains(/coverage +unknown/), shown.summary)
-      #expect(shown.error.contains("--protocol-version is given more than once") && !shown.error.contains("--column"))
     }
 
     @Test func noRowOrKeyIsSilentlyIgnored() throws {

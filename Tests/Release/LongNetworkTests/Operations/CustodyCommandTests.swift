@@ -40,7 +40,7 @@ extension NetworkTests {
     private func reverseDeposit(_ devnet: Devnet) throws {
       let wrong = String(repeating: "ab", count: 32)
       let options = " --number 1 --amount 500 --account "
-      let receipt = try devnet.send("attest deposit" + options + wrong, by: "custodian")
+      let receipt = try devnet.send("attest deposit --no-strict" + options + wrong, by: "custodian")
       #expect(receipt["newAccounts"].list.map(\.text) == [wrong])
       try devnet.send("attest reverse" + options + wrong, by: "custodian")
       try devnet.send("attest reverse" + options + wrong, by: "custodian", gets: "duplicateReference")
@@ -51,13 +51,13 @@ extension NetworkTests {
 
     private func revokeKey(_ devnet: Devnet) throws {
       let future = try devnet.future()
-      try devnet.send("key delegate bob --for 1h", by: "alice")
+      try devnet.send("key delegate bob --order-notional unlimited --for 1h", by: "alice")
       let own = devnet.place("buy", future.name, "0.001", at: future.low)
       let lent = devnet.place("buy", future.name, "0.001", at: future.low, by: "bob", ["--on-behalf-of", "alice"])
       try #require(own.code == 0 && lent.code == 0, lent.summary)
-      let left = try devnet.send("key revoke bob", by: "alice")["remaining"]
+      let left = try devnet.send("key revoke bob --keep-orders", by: "alice")["remaining"]
       #expect(left["orders"].integer == 1 && left["unattributed"].integer == 0, "\(left.rendered)")
-      let receipt = try devnet.send("key revoke bob --cancel-orders", by: "alice")
+      let receipt = try devnet.send("key revoke bob", by: "alice")
       #expect(receipt["orders"].list.map { $0["id"] } == [lent.json["orders"][0]["id"]])
       #expect(devnet.ask(["query", "account", "alice"]).json["orders"].list.count == 1)
     }

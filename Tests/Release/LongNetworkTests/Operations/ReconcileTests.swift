@@ -28,7 +28,7 @@ extension NetworkTests {
         """
         novation devnet up --dir $D --detach --validators 1
         novation withdraw --amount 100 --destination A --key alice
-        novation key delegate maker2 --scope trade --for 30d --key alice
+        novation key delegate maker2 --order-notional unlimited --for 30d --key alice
         """)
       waitUntilStored()
       try run(

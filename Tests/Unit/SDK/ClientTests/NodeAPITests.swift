@@ -242,9 +242,11 @@ import Wire
       ])
     #expect(try refusal(#"{"type":"revoke","key":"7"}"#)?.contains("64 hexadecimal") == true)
     let start = #"{"type":"delegate","key":""# + text + #"","#
-    for limit in [#""orderNotional":"0""#, #""underlyings":[]"#] {
-      #expect(try refusal(start + #""scope":["trade"],"until":1,\#(limit)}"#)?.contains("omit it") == true)
-    }
+    let trading = start + #""scope":["trade"],"until":1"#
+    #expect(try refusal(trading + "}")?.contains("needs a limit") == true)
+    #expect(try refusal(trading + #","orderNotional":"0"}"#)?.contains("must be above zero") == true)
+    #expect(try refusal(trading + #","orderNotional":"5","underlyings":[]}"#)?.contains("omit it") == true)
+    #expect(try refusal(trading + #","orderNotional":"unlimited"}"#) == nil)
     #expect(
       try refusal(start + #""scope":"trade","until":1}"#)
         == "actions[0].scope: expected a list of strings, found \"trade\"")

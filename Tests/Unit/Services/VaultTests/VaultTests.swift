@@ -121,10 +121,12 @@ import VaultServices
       try WithdrawalRequest(of: 5, to: destination, source: source, isPublic: false, terms: terms)
     }
     #expect(
-      try request(to: address, source: nil).action(cipher: nil, clientID: nil)
+      try request(to: address, source: "usdc-vault").action(cipher: nil, clientID: nil)
         == .withdraw(amount: 5, destination: Array(address.utf8), source: 0))
     #expect(try request(to: "a", source: "vault").isEncrypted)
-    for source in [nil, "usdc-vault-2"] {
+    #expect(throws: CommandFailure.self) { try request(to: address, source: nil) }
+    for source in ["usdc-vault", "usdc-vault-2"] {
+      #expect(throws: CommandFailure.self) { try request(to: address.lowercased(), source: source) }
       #expect(throws: CommandFailure.self) { try request(to: address.dropLast() + "e", source: source) }
     }
   }

@@ -1,0 +1,107 @@
+// What the commands and the Swift library keep off the chain, and the slips with money that they refuse.
+
+import Foundation
+import NovationClient
+import Testing
+
+@testable import NetworkFixtures
+
+extension NetworkTests {
+  @Suite(.serialized) struct MoneyGuardTests {
+    private static let bank: String = "bank account 42"
+
+    @Test func `CUSTODY-12: only the custodian can read a bank account, and no two withdrawals look alike`()
+      async throws
+    {
+      let devnet = try Devnet(["--validators", "1", "--no-instruments"], nodes: 1)
+      defer { devnet.tearDown() }
+      let withdraw = ["withdraw", "--amount", "30", "--destination", Self.bank, "--key", "alice"]
+      let action = #"{"type": "withdraw", "amount": "30", "destination": "\#(Self.bank)"}"#
+      try succeed(devnet.ask(withdraw))
+      try succeed(devnet.ask(withdraw + ["--group-key", devnet.groupKey]))
+      try succeed(devnet.ask(["submit", "-", "--key", "alice"], input: #"{"actions": [\#(action)]}"#))
+
+      let node = try await NodeClient(.socket(devnet.socket(0)), groupKey: devnet.groupKey)
+      let trader = try Trader(node, key: TradingKey(file: devnet.keyPath("alice")))
+      let actions = [try TradeAction(json: action)]
+      #expect(throws: NovationError.self) { try trader.sign(actions) }
+      try await trader.check(actions)
+      _ = try await node.send(try trader.sign(actions))
+
+      // A retry repeats the first bytes, also from another client, and so gets the first receipt.
+      let first = try await trader.submit(actions, clientID: 7)
+      #expect(try succeed(devnet.ask(withdraw + ["--client-id", "7"]))["transaction"].text == first.transaction)
+
+      let stored = devnet.api(0).get("/v1/withdrawals").json["withdrawals"].list.map { $0["destination"].text }
+      let plain = Self.bank.utf8.map { String(format: "%02x", $0) }.joined()
+      #expect(Set(stored).count == 5 && stored.allSatisfy { $0.count == 256 && !$0.contains(plain) })
+      for number in 1...5 {
+        #expect(try succeed(read(number, by: "custodian", devnet))["destination"].text == Self.bank)
+      }
+      #expect(read(1, by: "alice", devnet).error.contains("cannot decrypt"))
+
+      let long = devnet.ask([
+        "withdraw", "--amount", "30", "--destination", String(repeating: "x", count: 80), "--key", "bob",
+      ])
+      #expect(long.code == 1 && long.error.contains("1 to 79"), long.summary)
+      try succeed(devnet.ask(["withdraw", "--amount", "30", "--destination", "REF-7", "--public", "--key", "bob"]))
+      let screen = devnet.run(["query", "withdrawals", "--socket", devnet.socket(0)]).output
+      #expect(screen.contains("(encrypted)") && screen.contains("REF-7"), "\(screen)")
+      try encryptsToASuccessor(withdraw + ["--group-key", devnet.groupKey], devnet)
+    }
+
+    @Test func slipsWithMoneyAreRefusedBeforeAnythingIsSigned() throws {
+      let devnet = try Devnet(["--validators", "1", "--no-instruments"], nodes: 1)
+      defer { devnet.tearDown() }
+      let bot = devnet.run(["key", "new", "bot", "--unencrypted", "--json"]).json["address"].text
+      try succeed(devnet.ask(["key", "delegate", bot, "--scope", "cancel", "--for", "1h", "--key", "alice"]))
+      let hex = String(repeating: "ab", count: 32)
+      let deposit = "attest deposit --number 1 --amount 500 --key custodian --account"
+      for (command, words) in [
+        ("transfer --to bob --amount 100 --amount 100000 --key alice", "--amount is given more than once"),
+        ("transfer --to bob --amount 100 --to=maker1 --key alice", "--to is given more than once"),
+        ("withdraw --amount 10 --destination A --destination B --key alice", "--destination is given more than once"),
+        ("swap claim --payer alice --secret-file secret --key bob", "--revealed"),
+        ("swap lock --to bob --amount 100 --hash \(hex) --key alice", "give --for"),
+        ("\(deposit) \(hex)", "no checksum"),
+        ("\(deposit) \(bot)", "is a delegated key"),
+        ("liquidation bid --account bob --key alice", "--percent"),
+        ("link accept \(hex) --position BTC-27MAR26:-1 --key alice", "Give --amount"),
+        (
+          "link open --peer \(hex):\(hex) --subaccount 1 --allowance 5 --peer-account \(hex) --key alice", "no checksum"
+        ),
+      ] {
+        let refused = devnet.ask(command.components(separatedBy: " "))
+        #expect(refused.code != 0 && refused.output.isEmpty && refused.error.contains(words), refused.summary)
+      }
+      for (action, words) in [
+        (#"{"type": "attest", "number": 1, "account": "\#(hex)", "amount": "500"}"#, "no checksum"),
+        (#"{"type": "transfer", "to": "\#(bot)", "amount": "1", "amount": "1000"}"#, "duplicate key \"amount\""),
+      ] {
+        let refused = devnet.ask(["submit", "-", "--key", "custodian"], input: #"{"actions": [\#(action)]}"#)
+        #expect(refused.code == 1 && refused.error.contains(words), refused.summary)
+      }
+      try succeed(devnet.ask("\(deposit) \(bot) --no-strict".components(separatedBy: " ")))
+    }
+
+    private func encryptsToASuccessor(_ withdraw: [String], _ devnet: Devnet) throws {
+      let successor = devnet.account("maker2")
+      try succeed(
+        devnet.ask(["validator", "propose", "custodian", successor, "--key", devnet.home(0) + "/identity.key"]))
+      try #require(Moment.wait { devnet.api(0).get("/v1/genesis").json["custodian"].text == successor })
+      let number = try succeed(devnet.ask(withdraw))["withdrawals"][0].integer
+      #expect(try succeed(read(number, by: "maker2", devnet))["destination"].text == Self.bank)
+      #expect(read(number, by: "custodian", devnet).code == 1)
+    }
+
+    private func read(_ number: Int, by key: String, _ devnet: Devnet) -> Program.Result {
+      let proof = devnet.ask(["query", "withdrawal", String(number), "--proof"]).output
+      return devnet.ask(["withdraw", "destination", "-", "--key", key], input: proof)
+    }
+
+    @discardableResult private func succeed(_ result: Program.Result) throws -> JSON {
+      try #require(result.code == 0, result.summary)
+      return result.json
+    }
+  }
+}
