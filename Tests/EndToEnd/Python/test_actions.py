@@ -16,7 +16,7 @@ from test_encoding import ACTIONS, CALL, FILE, FUTURE, NAMES, PUT, VECTORS, head
 OTHER = VECTORS["revoke"]["actions"][0]["key"]
 TIME = datetime(2026, 3, 25, 10, tzinfo=UTC)
 FIRM = _decode(bytes.fromhex(VECTORS["negotiate"]["actions"][0]["quotes"][0]["bytes"]), NAMES)
-STOP = n.Stop(n.Place(FUTURE, "sell", 4, 90_000), 95_000, source="index")
+STOP = n.Stop(n.Place(FUTURE, "sell", 4, 90_000, reduce_only=False), 95_000, source="index")
 PROTECT = n.Protect("BTC", window=5, quantity=10, delta=4, vega=500, trades=20, freeze=30)
 DELEGATE = n.Delegate(
     OTHER, until=100_000, scope=["transfer", "trade"], underlyings=["ETH", "BTC"], order_notional=200_000
@@ -87,6 +87,7 @@ class ActionTests(unittest.TestCase):
             (replace(PROTECT, trades=0), "trades.*no limit"),
             (replace(PROTECT, freeze=0), "until the next Protect"),
             (n.Protect("BTC", window=5), "Unprotect"),
+            (n.Lease(0), "None turns the switch off"),
             (replace(DELEGATE, underlyings=[]), "None allows all"),
             (replace(DELEGATE, underlyings=""), "None allows all"),
             (replace(DELEGATE, order_notional=0), "no limit"),
@@ -98,8 +99,6 @@ class ActionTests(unittest.TestCase):
         for action, message in cases:
             with self.subTest(action), self.assertRaisesRegex(n.InvalidInput, message):
                 encode_actions([action], NAMES)
-        with self.assertWarnsRegex(UserWarning, "disarms"):
-            self.assertEqual(*encode_actions([n.Lease(0), n.Lease(None)], NAMES))
 
     def test_a_stop_market_order_has_a_limit_within_its_slippage(self) -> None:
         terms = {"name": FUTURE, "underlying": "BTC", "kind": "future", "expiry": str(TIME), "state": "open"}

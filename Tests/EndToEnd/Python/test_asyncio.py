@@ -4,7 +4,6 @@ import asyncio
 import inspect
 import itertools
 import unittest
-import warnings
 from typing import Any, assert_type
 
 from faulty_proxy import FaultyProxy
@@ -121,13 +120,13 @@ class AsyncTests(unittest.IsolatedAsyncioTestCase):
         self.assertRaisesRegex(InvalidInput, "async with", bob.sign, Cancel(label=1))
         self.assertIsNone((await bob.submit(Cancel(label=1), lifetime=PATIENCE)).rejection)
 
-    async def test_signing_a_market_stop_warns_until_the_protocol_version_is_known(self) -> None:
-        stop = Stop.market(await self.client.instrument(FUTURE), "sell", 1, level=90_000)
-        with warnings.catch_warnings(record=True, action="always") as found:
-            self.bob.sign(stop, allow_far_price=True)
-            await self.client.status()
-            self.bob.sign(stop, allow_far_price=True)
-        self.assertEqual(sum("fixed limit" in str(warning.message) for warning in found), 1)
+    async def test_signing_a_market_stop_needs_the_protocol_version_and_the_stop_s_purpose(self) -> None:
+        future = await self.client.instrument(FUTURE)
+        stop, unstated = (Stop.market(future, "sell", 1, 90_000, reduce_only=flag) for flag in (True, None))
+        self.assertRaisesRegex(InvalidInput, "protocol version", self.bob.sign, stop, allow_far_price=True)
+        await self.client.status()
+        self.bob.sign(stop, allow_far_price=True)
+        self.assertRaisesRegex(InvalidInput, "reduce_only=True", self.bob.sign, unstated, allow_far_price=True)
 
     async def test_the_two_forms_do_not_mix(self) -> None:
         self.assertRaisesRegex(InvalidInput, "AsyncTrader", Trader, self.client, self.key)

@@ -248,7 +248,9 @@ class CcxtOrderTests(TwoTraders):
         self.assertRaises(ccxt.OrderImmediatelyFillable, self.offer, symbol, 1, price, triggerPrice=high)
         resting = self.offer(symbol, 1, price)
         self.assertEqual(ids(self.maker.fetch_open_orders(symbol, params={"trigger": False})), [resting["id"]])
-        self.assertEqual(ids(self.maker.fetch_open_orders(symbol)), ids(self.maker.cancel_all_orders(symbol)))
+        stops = self.maker.fetch_open_orders(symbol, params={"trigger": True})
+        self.assertEqual(ids(self.maker.cancel_all_orders(symbol, {"trigger": True})), ids(stops))
+        self.assertEqual(ids(self.maker.cancel_all_orders(symbol)), [resting["id"]])
         self.assertEqual(self.maker.fetch_open_orders(symbol), [])
 
     def test_another_client_s_combo_order_is_fetched_and_cancelled_by_its_symbol(self) -> None:

@@ -6,7 +6,8 @@ from typing import Any
 import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, ids, new_id, patiently, pick
 from faulty_proxy import Fault, FaultyProxy
-from local_network import DELAYS, until
+from local_network import DELAYS, execute, until
+from novation import Cancel
 from novation.ccxt import Novation
 
 
@@ -32,7 +33,7 @@ class CcxtBatchTests(TwoTraders):
     expiry = "260624"
 
     def setUp(self) -> None:
-        self.addCleanup(self.taker.cancel_all_orders)
+        self.addCleanup(execute, self.accounts["maker2"], Cancel(all=True))
 
     def test_each_order_of_a_batch_has_its_own_outcome(self) -> None:
         symbol, price = self.contract("-3500-C")
@@ -139,7 +140,7 @@ class CcxtExitTests(TwoTraders):
     expiry = "260422"
 
     def setUp(self) -> None:
-        self.addCleanup(self.taker.cancel_all_orders)
+        self.addCleanup(execute, self.accounts["maker2"], Cancel(all=True))
 
     def exits(self, symbol: str) -> list[tuple[Any, ...]]:
         triggers = self.taker.fetch_open_orders(symbol, params={"trigger": True})
@@ -218,7 +219,7 @@ class CcxtWideSpreadTests(TwoTraders):
 
     def test_a_stop_that_has_been_reached_already_is_refused_with_its_entry(self) -> None:
         symbol, mark = self.contract("-4550-P")
-        self.addCleanup(self.taker.cancel_all_orders)
+        self.addCleanup(execute, self.accounts["maker2"], Cancel(all=True))
         index, ask = self.taker.fetch_ticker(symbol)["indexPrice"], mark * 12 // 10
         self.offer(symbol, 1, ask, allowFarPrice=True)
         buy = partial(patiently, self.taker.create_order, symbol, "limit", "buy", 1, ask)

@@ -7,7 +7,7 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from datetime import datetime
 from typing import Any, ClassVar, Literal, Self, get_args
 
-from ._errors import InvalidInput, malformed_as, warn
+from ._errors import InvalidInput, malformed_as
 from ._instrument import Instrument
 from ._names import Names, expiry_of
 from ._wire import (
@@ -117,6 +117,7 @@ class Place(Action):
     """A limit order in a contract or a combo.
 
     `good_till` is a time for `gtt` and a height for `gth`. `display` is the visible size of an iceberg.
+    `reduce_only=None` means no, except in a trigger that has something to close.
     """
 
     instrument: str
@@ -128,7 +129,7 @@ class Place(Action):
     good_till: datetime | int | None = None
     post_only: bool = False
     slide: bool = False
-    reduce_only: bool = False
+    reduce_only: bool | None = None
     self_trade: SelfTrade = "cancelMaker"
     client_id: int | None = None
     label: int | None = None
@@ -147,7 +148,7 @@ class Place(Action):
         around: Amount,
         *,
         slippage: Amount = "0.01",
-        reduce_only: bool = False,
+        reduce_only: bool | None = None,
         client_id: int | None = None,
     ) -> Self:
         """An `ioc` order. Its limit is the first tick that reaches `around`, and up to `slippage` more.
@@ -211,7 +212,7 @@ class Place(Action):
 
 @dataclass(frozen=True, kw_only=True)
 class Cancel(Action):
-    """Cancels what exactly one field selects. `expiry` is written like a future, such as BTC-27MAR26."""
+    """Cancels the orders and triggers that exactly one field selects. `expiry` is written like BTC-27MAR26."""
 
     order: int | None = None
     client_id: int | None = None
@@ -328,10 +329,7 @@ class Lease(Action):
     seconds: Amount | None
 
     def _encode(self, names: Names) -> bytes:
-        span = 0 if self.seconds is None else to_units(self.seconds, SECONDS, "seconds")
-        if span == 0 and self.seconds is not None:
-            warn("Lease(0) disarms the switch and cancels nothing; write Lease(None)")
-        return struct.pack("<Bq", 15, span)
+        return bytes([15]) + positive_or_none(self.seconds, SECONDS, "seconds", "turns the switch off")
 
 
 @dataclass(frozen=True)

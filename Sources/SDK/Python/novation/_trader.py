@@ -16,7 +16,8 @@ from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
 from ._destinations import check_destinations
 from ._documents import Account, Document, Receipt
-from ._errors import InvalidInput, NotSent, ProofError, ReadError, advise
+from ._errors import InvalidInput, NotSent, ProofError, ReadError
+from ._exit_defaults import require_stated_exits, with_exit_defaults
 from ._guard import PriceGuard
 from ._key import Key
 from ._limits import orders_in
@@ -28,6 +29,7 @@ from ._sealing import padded_body, random_scalar, sealed_action
 from ._spread import Spread
 from ._transaction import Header, Transaction
 from ._triggers import MARKET_STOP_VERSION, with_fixed_limits
+from ._unfilled import report_unfilled
 from ._wire import Amount, duration
 
 T = TypeVar("T")
@@ -77,6 +79,9 @@ class Trading:
         allow_far_price: skips the comparison with the marks. That warns of a mistyped price, or raises
             `InvalidInput` if the trader is `strict`.
         """
+        if sealed:
+            require_stated_exits(actions, "a sealed order must not read the account")
+        actions = tuple(await with_exit_defaults(actions, self._client, self.account))
         await self._look_for_market_stops(actions)
         completed = await self._with_present_prices(actions, sealed=sealed)
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
@@ -97,6 +102,7 @@ class Trading:
         if not all(isinstance(action, MassQuote) for action in actions):
             has_reduce_only = any(order.reduce_only for order in orders_in(actions))
             self._client._market.note_orders(self.account, receipt.document, may_be_reduce_only=has_reduce_only)
+        report_unfilled(actions, receipt)
         return receipt
 
     @operation
@@ -119,15 +125,17 @@ class Trading:
         """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash.
 
         A market stop needs the network's protocol version. An `AsyncTrader` cannot ask for that here, so its client
-        must have read a `status` before. If the version stays unknown, the stop gets its fixed limit, with a warning.
+        must have read a `status` before. Nor can it read the account, so its triggers must state `reduce_only`.
         """
         self._require_connection()
         is_blocking = isinstance(self, Blocking)
         if is_blocking:
-            with suppress(NotSent):
-                run_blocking(self._look_for_market_stops(actions))
+            actions = tuple(run_blocking(with_exit_defaults(actions, self._client, self.account)))
+            run_blocking(self._look_for_market_stops(actions))
+        else:
+            require_stated_exits(actions, "AsyncTrader.sign cannot read the account")
         if not self._client._protocol_version and self._with_known_stops(actions) != list(actions):
-            advise("the protocol version is unknown, so this stop has a fixed limit; call client.status() first")
+            raise InvalidInput("a market stop needs the network's protocol version: call client.status() first")
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
         if is_blocking:

@@ -1,7 +1,7 @@
 """Orders that wait for a price (TRIG-1), alone or linked."""
 
 from abc import abstractmethod
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 from typing import Literal, Self, TypeVar, get_args
 
@@ -35,6 +35,9 @@ class Trigger(Action):
 
     With `keeps_trying` it is a market stop, which follows the mark until its position is closed. The order's price then
     counts only if there is no position to close, or if the network's protocol version has no market stops.
+
+    Unless the order states `reduce_only`, it is reduce-only if the account has a position for it to close, or an order
+    that would open one. Otherwise it is an entry.
     """
 
     order: Place
@@ -53,7 +56,7 @@ class Trigger(Action):
         *,
         source: Source = "mark",
         slippage: Amount | None = None,
-        reduce_only: bool = False,
+        reduce_only: bool | None = None,
         client_id: int | None = None,
     ) -> Self:
         """A market stop, which keeps trying until its position is closed.
@@ -76,14 +79,18 @@ class Trigger(Action):
     @abstractmethod
     def _fires_on_falling_mark(self) -> bool: ...
 
+    def _fires_on_fall(self) -> bool:
+        """Of the price that it watches."""
+        is_inverse = self.source == "index" and canonical(self.order.instrument).endswith("-P")
+        return self._fires_on_falling_mark() != is_inverse
+
     def _encode(self, names: Names) -> bytes:
         return bytes([30]) + self._trigger(names)
 
     def _trigger(self, names: Names) -> bytes:
         source = choice(self.source, get_args(Source), "source")[0]
         watched = _order(self.order, names) + bytes([source + _MARKET_STOP_FLAG if self.keeps_trying else source])
-        is_inverse = self.source == "index" and canonical(self.order.instrument).endswith("-P")
-        return watched + bytes([self._fires_on_falling_mark() != is_inverse]) + money(self.level, "level")
+        return watched + bytes([self._fires_on_fall()]) + money(self.level, "level")
 
 
 class Stop(Trigger):
@@ -115,33 +122,44 @@ class OneCancelsOther(Action):
 
 @dataclass(frozen=True)
 class OneTriggersOther(Action):
-    """TRIG-7: an order, and one or two triggers of its size on the other side, which close what it has filled."""
+    """TRIG-7: an order, and one or two triggers of its size on the other side, which close what it has filled.
+
+    They are reduce-only, unless their orders say `reduce_only=False`.
+    """
 
     order: Place
     triggers: Sequence[Trigger]
 
     def _encode(self, names: Names) -> bytes:
-        return bytes([31, 1, 1]) + _order(self.order, names) + _triggers(self.triggers, names)
+        exits = [_changed(trigger, as_exit) for trigger in self.triggers]
+        return bytes([31, 1, 1]) + _order(self.order, names) + _triggers(exits, names)
+
+
+def as_exit(trigger: Trigger) -> Trigger:
+    """The trigger with a reduce-only order, unless that order says otherwise."""
+    if not isinstance(trigger.order, Place) or trigger.order.reduce_only is not None:
+        return trigger
+    return replace(trigger, order=replace(trigger.order, reduce_only=True))
 
 
 def with_fixed_limits(action: Action) -> Action:
     """The action for a network without market stops: each of those becomes a trigger with its order's limit."""
+    return with_changed_triggers(action, lambda trigger: replace(trigger, keeps_trying=False))
+
+
+def with_changed_triggers(action: Action, change: Callable[[Trigger], Trigger]) -> Action:
+    """It is equal to `action` if no trigger changes. A malformed part is left for the encoder to refuse."""
     match action:
-        case Trigger():
-            return _with_fixed_limit(action)
         case OneCancelsOther():
-            return replace(action, first=_with_fixed_limit(action.first), second=_with_fixed_limit(action.second))
-        case OneTriggersOther(triggers=[*triggers]) if any(map(_keeps_trying, triggers)):
-            return replace(action, triggers=[_with_fixed_limit(trigger) for trigger in triggers])
-    return action
+            return replace(action, first=_changed(action.first, change), second=_changed(action.second, change))
+        case OneTriggersOther(triggers=[*triggers]):
+            changed = [_changed(trigger, change) for trigger in triggers]
+            return action if changed == triggers else replace(action, triggers=changed)
+    return _changed(action, change)
 
 
-def _keeps_trying(part: object) -> bool:
-    return isinstance(part, Trigger) and part.keeps_trying
-
-
-def _with_fixed_limit(part: _Part) -> _Part:
-    return replace(part, keeps_trying=False) if isinstance(part, Trigger) and part.keeps_trying else part
+def _changed(part: _Part, change: Callable[[Trigger], Trigger]) -> _Part | Trigger:
+    return change(part) if isinstance(part, Trigger) else part
 
 
 def _order(order: Place, names: Names) -> bytes:

@@ -66,6 +66,8 @@ class Batches(Orders):
         if symbol is not None:
             order_instrument_of(symbol)
         if client_ids := listed(given.get("clientOrderIds", ()), "clientOrderIds"):
+            if ids is not None and listed(ids, "ids"):
+                raise ccxt.BadRequest("novation cancelOrders() takes either ids or clientOrderIds")
             return await self._cancel_all([(None, self._client_ids.number(each)) for each in client_ids])
         numbers = [] if ids is None and "clientOrderIds" in given else listed(ids, "ids")
         return await self._cancel_all([order_reference(each, None) for each in numbers])
@@ -107,7 +109,7 @@ class Batches(Orders):
         if not requests:
             return
         trader = self._connection.trader
-        actions = [await self._action(request) for request in requests]
+        actions = await self._actions(requests)
         is_far_allowed = all(request.allows_far_price for request in requests)
         await self._before_placing()
         self._connection.require(network)

@@ -6,8 +6,10 @@ TIMEFRAMES: tuple[str, ...] = ("1m", "5m", "15m", "30m", "1h", "4h", "1d")
 # The most rows of a node's page, and the `limit` of a call that gives none.
 PAGE_ROWS: int = 1000
 CURRENCY: str = "USD"
+# The smallest amount of money, to which costs and fees are exact.
+CURRENCY_STEP: str = "0.000001"
 # The most actions of one transaction.
-_BATCH_ORDERS_MAX: int = 1024
+BATCH_ORDERS_MAX: int = 1024
 
 _SUPPORTED: str = """
     future option cancelAllOrders cancelAllOrdersAfter cancelOrder cancelOrderWithClientOrderId cancelOrders
@@ -81,7 +83,7 @@ def _features() -> Structure:
             "selfTradePrevention": False,
             "iceberg": False,
         },
-        "createOrders": {"max": _BATCH_ORDERS_MAX},
+        "createOrders": {"max": BATCH_ORDERS_MAX},
         "fetchMyTrades": dict(history),
         "fetchOrder": dict(lookup),
         "fetchOpenOrders": {**lookup, "limit": None},

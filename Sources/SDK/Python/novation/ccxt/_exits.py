@@ -44,42 +44,12 @@ class Exit:
         """`contract` has the present prices."""
         if self.amount is not None and rounded_amount(exchange, symbol, self.amount) != entry.quantity:
             raise ccxt.InvalidOrder(f"novation {self.name} closes all that its entry fills, and no other amount")
-        self._check_side(contract, entry)
-        self._check_not_reached(contract, entry)
         side: Side = "sell" if entry.side == "buy" else "buy"
         kind: type[Stop] | type[TakeProfit] = Stop if self.name == "stopLoss" else TakeProfit
         if self.price is None:
             return kind.market(contract, side, entry.quantity, self.level, source=self.source, reduce_only=True)
         price = rounded_price(exchange, symbol, self.price)
         return kind(Place(contract.name, side, entry.quantity, price, reduce_only=True), self.level, source=self.source)
-
-    def _check_side(self, contract: Instrument, entry: Place) -> None:
-        """The network takes an exit on the wrong side of its entry, and then closes the position at once."""
-        if self.source != "mark":
-            return
-        limit = Decimal(str(entry.price))
-        if entry.side == "buy":
-            expected = min(limit, contract.best_ask or limit)
-        else:
-            expected = max(limit, contract.best_bid or limit)
-        belongs_below = (self.name == "stopLoss") == (entry.side == "buy")
-        if not (self.level < expected if belongs_below else self.level > expected):
-            raise ccxt.InvalidOrder(
-                f"novation the {self.name} of an order to {entry.side} at {expected.normalize():f} must trigger "
-                f"{'below' if belongs_below else 'above'} that price, not at {self.level.normalize():f}"
-            )
-
-    def _check_not_reached(self, contract: Instrument, entry: Place) -> None:
-        """A stop watches the mark or the index, and in a wide spread the mark lies far from the entry's price."""
-        present = contract.mark_price if self.source == "mark" else contract.index
-        if self.name != "stopLoss" or present is None:
-            return
-        belongs_below = (entry.side == "buy") != (self.source == "index" and contract.kind == "put")
-        if not (self.level < present if belongs_below else self.level > present):
-            raise ccxt.InvalidOrder(
-                f"novation the stopLoss at {self.level.normalize():f} would close the position at once: it must lie "
-                f"{'below' if belongs_below else 'above'} the {self.source}, which is {present.normalize():f}"
-            )
 
 
 def _terms(name: str, given: Mapping[str, Any]) -> dict[str, Any]:

@@ -20,6 +20,13 @@ class TradingFees(AccountData):
         tier = (await self._account()).details.fees
         return {symbol: self._structures.trading_fee(symbol, tier) for symbol in self.markets}
 
+    def fee_to_precision(self, symbol: str, fee: float | Decimal | str | None) -> str | None:
+        """ccxt's own method rounds a fee to the market's tick, which turns most fees into 0."""
+        if fee is None:
+            return None
+        rounded: str = self.currency_to_precision(self.market(symbol)["settle"], fee)
+        return rounded
+
     def calculate_fee_with_rate(
         self,
         symbol: str,

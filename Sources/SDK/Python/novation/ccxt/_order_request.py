@@ -43,8 +43,8 @@ class OrderRequest:
         self.may_have_rival: bool = False
         self._level_name: str | None = self._read_level_name()
         self._time_in_force: str = self._read_time_in_force()
-        is_closing = self._level_name in ("stopLossPrice", "takeProfitPrice")
-        self._is_reduce_only: bool = bool(flag({"reduceOnly": is_closing, **self._params}, "reduceOnly"))
+        is_closing = True if self._level_name in ("stopLossPrice", "takeProfitPrice") else None
+        self._is_reduce_only: bool | None = flag({"reduceOnly": is_closing, **self._params}, "reduceOnly")
         if "slippage" in self._params and self.kind != "market":
             raise ccxt.InvalidOrder("novation slippage is only for market orders")
         self._exits: list[Exit] = [each for name in EXIT_NAMES if (each := Exit.read(name, self._params.get(name)))]
@@ -59,8 +59,8 @@ class OrderRequest:
     def is_retry_of(self, order: AccountOrder, exchange: Any, market: dict[str, Any]) -> bool:
         """Whether it asks for the same as the order that has its client ID. A market order's limit moves meanwhile."""
         amount = rounded_amount(exchange, market["symbol"], self._amount)
-        # A reduce-only order is cut to its position, and so is a market stop that has fired.
-        may_be_cut = self._is_reduce_only or (self.kind == "market" and self._level_name is not None)
+        # A reduce-only order is cut to its position, and so may be a trigger that has fired.
+        may_be_cut = self._is_reduce_only or self._level_name is not None
         has_amount = order.quantity == amount or (may_be_cut and order.state != "waiting" and order.quantity < amount)
         if (order.instrument, order.side) != (market["id"], self._side) or not has_amount:
             return False
@@ -75,7 +75,8 @@ class OrderRequest:
         level = None if self._level_name is None else in_millionths(self._params[self._level_name], self._level_name)
         if self.kind == "limit":
             order = Place(contract.name, self._side, amount, rounded_price(exchange, symbol, self._price))
-        elif level is not None and self._price is None:
+        elif level is not None and (self._price is None or source == "mark" or contract.kind == "future"):
+            # Programs pass the present price with any market order. A stop trades near its level, and not near that.
             order = Stop.market(contract, self._side, amount, level, source=source, slippage=slippage).order
         else:
             order = Place.market(contract, self._side, amount, self._reference_price(contract), slippage=slippage)
@@ -92,7 +93,7 @@ class OrderRequest:
             return OneTriggersOther(order, [each.trigger(exchange, symbol, contract, order) for each in self._exits])
         if level is None:
             return order
-        has_own_limit = self._price is not None or "slippage" in self._params or self._time_in_force == "FOK"
+        has_own_limit = self.kind == "limit" or "slippage" in self._params or self._time_in_force == "FOK"
         return self._trigger_class(contract, source)(order, level, source=source, keeps_trying=not has_own_limit)
 
     def _reference_price(self, contract: Instrument) -> Decimal:

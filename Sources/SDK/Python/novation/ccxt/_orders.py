@@ -8,18 +8,21 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from decimal import Decimal
-from typing import Any
+from typing import Any, cast
 
 from .._actions import Action, Amend, Cancel, Lease
 from .._calls import finished, operation
 from .._documents import Document, OrderResult, Receipt
 from .._errors import InvalidInput, NovationError, ReadError, malformed_as
+from .._exit_defaults import with_exit_defaults
 from .._instrument import Instrument
+from .._marks import is_combo
 from .._outcomes import Rejected
 from .._trader import Trading
-from ..models.accounts import AccountOrder
+from ..models.accounts import AccountOrder, OpenOrder, WaitingTrigger
 from ._account_data import OPEN_STATES, AccountData
 from ._arguments import flag, one_of, positive, rounded_amount, rounded_price
+from ._description import BATCH_ORDERS_MAX
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
 from ._order_request import ORDER_PARAMETERS, NewOrder, OrderRequest
@@ -123,13 +126,25 @@ class Orders(AccountData):
 
     @operation
     async def cancel_all_orders(self, symbol: str | None = None, params: Params = None) -> list[Structure]:
-        """Cancels resting orders and waiting triggers in one transaction."""
-        if "type" in order_params(params, self.options) and symbol is None:
+        """Cancels the resting orders, and leaves stops and take-profits. With the parameter `trigger`, the reverse.
+
+        The network's mass cancels take both kinds, so this reads the account and cancels by ID.
+        """
+        given = order_params(params, self.options, "trigger", "stop")
+        if "type" in given and symbol is None:
             raise ccxt.BadRequest("novation cancelAllOrders() cannot select orders by type: give a symbol, or no type")
-        with as_ccxt_errors(invalid=ccxt.BadSymbol):
-            cancel = Cancel(all=True) if symbol is None else Cancel(instrument=order_instrument_of(symbol))
-            receipt = await submit(self._connection.trader, cancel)
-        return list(map(self._structures.changed_order, receipt.orders, receipt.document["orders"]))
+        wants_triggers = bool(flag(given, "trigger" if "trigger" in given else "stop"))
+        trader = self._connection.trader
+        name = None if symbol is None else order_instrument_of(symbol)
+        if symbol is not None and not is_combo(symbol):
+            await self._listed_or_expired(symbol)
+        details = (await self._account()).details
+        orders: Sequence[OpenOrder | WaitingTrigger] = details.triggers if wants_triggers else details.orders
+        numbers = sorted(order.id for order in orders if name in (None, order.instrument))
+        cancelled: list[Structure] = []
+        for start in range(0, len(numbers), BATCH_ORDERS_MAX):
+            cancelled += await self._cancel_if_open(trader, numbers[start : start + BATCH_ORDERS_MAX])
+        return cancelled
 
     @operation
     async def cancel_all_orders_after(self, timeout: int, params: Params = None) -> Structure:
@@ -138,6 +153,17 @@ class Orders(AccountData):
             raise ccxt.BadRequest("novation cancelAllOrdersAfter() covers the orders of every type: give no type")
         seconds = None if timeout == 0 else positive(timeout, "timeout") / 1000
         return (await submit(self._connection.trader, Lease(seconds))).document
+
+    async def _cancel_if_open(self, trader: Trading, numbers: Sequence[int]) -> list[Structure]:
+        """An order that has ended since it was read is left out of the answer."""
+        try:
+            receipt = await submit(trader, *(Cancel(order=number) for number in numbers), best_effort=True)
+        except Rejected as rejection:
+            if rejection.code != "unknownOrder":
+                raise
+            return []
+        rows = zip(receipt.orders, receipt.document["orders"], strict=True)
+        return [self._structures.changed_order(result, row) for result, row in rows if result.state == "cancelled"]
 
     async def _before_placing(self) -> None:
         """What has to happen before an order can be filled."""
@@ -172,7 +198,7 @@ class Orders(AccountData):
         trader, network = self._connection.trader, self._connection.network
         if earlier := await self._earlier_attempt(request):
             return earlier
-        action = await self._action(request)
+        (action,) = await self._actions([request])
         await self._before_placing()
         self._connection.require(network)
         try:
@@ -192,6 +218,11 @@ class Orders(AccountData):
                 if earlier := await self._look_up(None, request.client_id):
                     return await self._repeated(request, earlier)
         return None
+
+    async def _actions(self, requests: Sequence[OrderRequest]) -> list[NewOrder]:
+        """The answers must show whether a trigger is reduce-only, so that is decided here and not by the trader."""
+        actions = [await self._action(request) for request in requests]
+        return cast(list[NewOrder], await with_exit_defaults(actions, self._client, self._connection.account))
 
     async def _action(self, request: OrderRequest) -> NewOrder:
         market = await self._market(request.symbol)

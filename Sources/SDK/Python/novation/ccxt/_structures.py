@@ -18,7 +18,7 @@ from ..models.events import Mark
 from ..models.market import Candle, Greeks, Settlement, Ticker, Trade
 from ..models.network import Status
 from ._client_ids import ClientIds
-from ._description import CURRENCY
+from ._description import CURRENCY, CURRENCY_STEP
 from ._library import Structure
 from ._order_request import NewOrder
 from ._own_trades import OwnTrade
@@ -76,7 +76,10 @@ class Structures:
             "optionType": contract.kind if is_option else None,
             **self._numbers(strike=contract.strike, contractSize=1, taker=taker, maker=maker),
             **self._numbers(premiumCap=premium_cap if is_option else None),
-            "precision": self._numbers(amount=contract.lot, price=contract.tick),
+            # Without `cost` and `quote`, ccxt would round sums of money to the tick.
+            "precision": self._numbers(
+                amount=contract.lot, price=contract.tick, cost=CURRENCY_STEP, quote=CURRENCY_STEP
+            ),
             "limits": {
                 "amount": self._numbers(min=contract.lot, max=_QUANTITY_MAX),
                 "price": self._numbers(min=contract.tick, max=_PRICE_MAX),
@@ -293,7 +296,7 @@ class Structures:
             "type": kind,
             "side": order.side,
             **_time_in_force(order.time_in_force, order.post_only),
-            "reduceOnly": order.reduce_only,
+            "reduceOnly": bool(order.reduce_only),
             **self._trigger_price(action.level if isinstance(action, Trigger) else None),
             **self._numbers(**levels),
             **self._numbers(price=result.price or order.price, amount=amount, filled=result.filled),
