@@ -37,7 +37,8 @@ struct Novation: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "novation", abstract: "A decentralised clearing house for options.",
     discussion: """
-      Exit codes: 0 success, 1 rejected or failed, 2 usage error, 3 node unreachable, 4 outcome unknown.
+      Exit codes: 0 success, 1 rejected or failed, 2 usage error, 3 node unreachable, 4 outcome unknown, \
+      5 market order not filled completely.
       Shell completions: novation --generate-completion-script bash|zsh|fish
       """,
     version: NodeProcess.version,

@@ -26,7 +26,8 @@ extension ActionDocument {
       level: try fields.money("level"), isMarket: try fields.flag("market"))
   }
 
-  /// `{"type": "link", "kind": "oneCancelsOther", "order": {...}, "triggers": [{..., "trigger": {...}}]}`
+  /// `{"type": "link", "kind": "oneCancelsOther", "order": {...}, "triggers": [{..., "trigger": {...}}]}`. The exits
+  /// of a bracket are reduce-only unless they say otherwise.
   static func linked(_ entry: JSONValue, at place: String, _ terms: NetworkTerms) throws(CommandFailure) -> LinkedOrders
   {
     let fields = try JSONFields(entry, at: place, allowed: ["type", "kind", "order", "triggers"])
@@ -38,7 +39,9 @@ extension ActionDocument {
     }
     var triggers: [TriggerOrder] = []
     for (index, part) in list.enumerated() {
-      triggers.append(try trigger(part, at: "\(place).triggers[\(index)]", terms))
+      var exit = try trigger(part, at: "\(place).triggers[\(index)]", terms)
+      if kind == .oneTriggersOther, part["reduceOnly"] == nil { exit.order.reduceOnly = true }
+      triggers.append(exit)
     }
     var order: PlaceOrder?
     if let part = entry["order"], part != .null { order = try self.order(part, at: "\(place).order", terms) }

@@ -59,11 +59,20 @@ struct MarketOptions: ParsableArguments {
   func hasMarketStops(by signing: SigningOptions, isSealed: Bool) async throws -> Bool {
     let api = try signing.submit.api(isSealed: isSealed)
     do throws(CommandFailure) {
-      let version = try await api.read(RequestPath("status"), timeout: signing.duration)["protocolVersion"]?.integer
-      return ProtocolRules(version: ProtocolVersion(clamping: version ?? 1)).retriesStops
+      return try await api.hasMarketStops(timeout: signing.duration)
     } catch {
       throw Self.unsent(error)
     }
+  }
+
+  /// The failure for the receipt of a market order that has left a part unfilled. That order is the receipt's first.
+  static func shortfall(in receipt: JSONValue) -> CommandFailure? {
+    guard let order = receipt["orders"]?.array?.first, order.text("state") == "cancelled" else { return nil }
+    let filled = printable(HumanText.decimal(order.text("filled")))
+    let remaining = printable(HumanText.decimal(order.text("remaining")))
+    return CommandFailure(
+      .unfilled, "the market order has filled \(filled), and the other \(remaining) are cancelled",
+      hint: "look at the book before you place an order for the rest")
   }
 
   private static func unsent(_ failure: CommandFailure) -> CommandFailure {

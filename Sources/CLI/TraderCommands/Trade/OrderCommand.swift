@@ -26,7 +26,8 @@ struct OrderCommand: AsyncParsableCommand {
         Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
         or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
         cancels the other. With --market as well, it then trades near the mark, and keeps trying until the \
-        position is closed. --protection gives it a fixed limit instead, and any rest is then cancelled.
+        position is closed. --protection gives it a fixed limit instead, and any rest is then cancelled. \
+        A market order that does not fill completely exits with 5.
 
         A price that looks mistyped is refused at a prompt or with --strict, and otherwise sent with a warning. \
         --allow-far-price skips the check.
@@ -50,7 +51,10 @@ struct OrderCommand: AsyncParsableCommand {
     @Flag(help: "Reject the order if it would take liquidity.") var postOnly = false
     @Flag(help: "Like --post-only, but reprice a crossing order to the best price that does not cross.")
     var postOnlySlide = false
-    @Flag(help: "Only reduce the position.") var reduceOnly = false
+    @Flag(
+      inversion: .prefixedNo, exclusivity: .exclusive,
+      help: "Only reduce the position. (default: only for a stop or take-profit that has something to close)")
+    var reduceOnly: Bool?
     @Option(help: "Self-trade prevention: cancelMaker, cancelTaker, cancelBoth or decrement.")
     var selfTrade = SelfTradeArgument.cancelMaker
     @Option(clientID: "Client order ID; a second order with the same ID is rejected.") var clientId: UInt64?
@@ -76,6 +80,11 @@ struct OrderCommand: AsyncParsableCommand {
       let isTimedStop = isStopWithoutLimit && !triggers.isLinked && (force == .gtt || force == .gth)
       if market.market, force != .gtc && !isTimedStop || postOnly || postOnlySlide || triggers.oco {
         throw ValidationError("--market trades immediately: omit the time in force, post-only and --oco options.")
+      }
+      if seal.sealed, triggers.isWaiting, !triggers.oto, reduceOnly == nil {
+        throw ValidationError(
+          "A sealed order must not read the account, so say what the trigger is for: --reduce-only closes a "
+            + "position, and --no-reduce-only may open one.")
       }
       if volatility != nil, triggers.isWaiting {
         throw ValidationError("--volatility cannot be used with --stop or --take-profit.")
@@ -117,6 +126,17 @@ struct OrderCommand: AsyncParsableCommand {
       return time.end
     }
 
+    /// Whether its stop and take-profit are reduce-only.
+    private func triggersOnlyClose(_ side: Side) async throws -> Bool {
+      guard triggers.isWaiting else { return false }
+      if triggers.oto { return true }
+      if let reduceOnly { return reduceOnly }
+      let terms = try await signing.terms()
+      let defaults = try await ExitDefaults(
+        of: signing.account(), at: signing.submit.api(), terms: terms, timeout: signing.duration)
+      return defaults.isExit(side, in: try terms.instrument(instrument))
+    }
+
     func run() async throws {
       let end = try end()
       let keepsTrying = isStopWithoutLimit ? try await market.hasMarketStops(by: signing, isSealed: seal.sealed) : false
@@ -130,13 +150,19 @@ struct OrderCommand: AsyncParsableCommand {
       if triggers.isLinked ? isStopWithoutLimit : market.market && triggers.isWaiting {
         limits = try await market.limits(in: instrument, watching: triggers.source, by: signing, isSealed: seal.sealed)
       }
-      if market.market, !triggers.isWaiting || triggers.oto {
+      let tradesAtMarket = market.market && (!triggers.isWaiting || triggers.oto)
+      if tradesAtMarket {
         price = try await market.price(side, instrument, by: signing, isSealed: seal.sealed)
       }
-      if triggers.iceberg?.value == 0 { Terminal.warn("--iceberg 0 shows the whole order") }
-      let text = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: reduceOnly) }
+      let onlyCloses = try await triggersOnlyClose(side)
+      let text = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: onlyCloses) }
       let note: [String: JSONValue] = text.map { ["note": .string($0)] } ?? [:]
-      try await signing.send(seal: seal, adding: { $0["proof"]?.object == nil ? note : [:] }) { terms in
+      var shortfall: CommandFailure?
+      let adding = { (receipt: JSONValue) -> [String: JSONValue] in
+        if tradesAtMarket { shortfall = MarketOptions.shortfall(in: receipt) }
+        return receipt["proof"]?.object == nil ? note : [:]
+      }
+      try await signing.send(seal: seal, adding: adding) { terms in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
           throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")
@@ -144,11 +170,14 @@ struct OrderCommand: AsyncParsableCommand {
         let order = PlaceOrder(
           instrument: instrument, side: side, quantity: quantity.value, price: price,
           timeInForce: force, goodTill: end, postOnly: postOnly || postOnlySlide, slides: postOnlySlide,
-          reduceOnly: reduceOnly, selfTrade: SelfTradePrevention(name: selfTrade.rawValue) ?? .cancelMaker,
+          reduceOnly: reduceOnly == true, selfTrade: SelfTradePrevention(name: selfTrade.rawValue) ?? .cancelMaker,
           clientID: clientId, label: label ?? 0, display: triggers.iceberg?.value ?? 0)
-        guard let volatility else { return [triggers.action(order, limits: limits, keepsTrying: keepsTrying)] }
+        guard let volatility else {
+          return [triggers.action(order, limits: limits, keepsTrying: keepsTrying, onlyCloses: onlyCloses)]
+        }
         return [.placeInVolatility(VolatilityOrder(order: order, volatility: volatility.value))]
       }
+      if let shortfall { throw shortfall }
     }
   }
 

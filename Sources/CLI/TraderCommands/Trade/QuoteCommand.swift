@@ -54,27 +54,39 @@ struct QuoteCommand: AsyncParsableCommand {
       commandName: "protect", abstract: "Set market-maker protection (MMP) for one underlying.",
       discussion: """
         When fills within the window reach a limit, all of the account's quotes on the underlying are cancelled \
-        before anything else trades. Giving no limits turns the protection off. `novation query account` shows \
-        the limits and their usage.
+        before anything else trades. What you omit keeps its present value, so --underlying alone ends a freeze. \
+        `novation query account` shows the limits and their usage.
         """)
     @Option(help: "Underlying, such as BTC.") var underlying: String
-    @Option(help: "Time window for the limits, such as 5s.") var window = "5s"
+    @Option(help: "Time window for the limits, such as 5s. (default: unchanged, or 5s)") var window: String?
     @Option(help: "Limit on the contracts traded.") var quantity: QuantityArgument?
     @Option(help: "Limit on net delta, in contracts.") var delta: QuantityArgument?
     @Option(help: "Limit on net vega, in USD per volatility point.") var vega: MoneyArgument?
-    @Option(help: "Limit on the number of fills.") var trades: UInt32 = 0
+    @Option(help: "Limit on the number of fills.") var trades: UInt32?
     @Option(
-      help:
-        "How long to reject quotes after a limit is reached, such as 10s. (default: until the protection is set again)")
+      help: """
+        How long to reject quotes after a limit is reached, such as 10s; 0 rejects them until the protection is set \
+        again. (default: unchanged, or 0)
+        """)
     var freeze: String?
+    @Flag(help: "Remove the protection, with all its limits.") var off: Bool = false
     @OptionGroup var signing: SigningOptions
 
+    private static let defaultWindow: Timestamp = 5 * Duration64.second
+
     func validate() throws {
-      guard let span = TimeSpan.parse(window), (1...Limits.maxProtectionTime).contains(span) else {
+      let limits = [
+        ("quantity", quantity?.value), ("delta", delta?.value), ("vega", vega?.value),
+        ("trades", trades.map(Int64.init)),
+      ]
+      if off, window != nil || freeze != nil || limits.contains(where: { $0.1 != nil }) {
+        throw ValidationError("--off removes the protection, so it takes no limit, --window or --freeze.")
+      }
+      if let window, TimeSpan.parse(window).map({ (1...Limits.maxProtectionTime).contains($0) }) != true {
         throw ValidationError("--window is \"\(window)\", but must be a positive duration of at most 1h, such as 5s.")
       }
-      for (name, limit) in [("quantity", quantity?.value), ("delta", delta?.value), ("vega", vega?.value)] {
-        if let limit, limit < 0 { throw ValidationError("--\(name) must not be negative; use 0 for no limit.") }
+      for (name, limit) in limits {
+        if let limit, limit <= 0 { throw ValidationError("--\(name) must be above zero; --off removes the limits.") }
       }
       if let freeze, freeze != "0", TimeSpan.parse(freeze).map({ $0 <= Limits.maxProtectionTime }) != true {
         throw ValidationError("--freeze is \"\(freeze)\", but must be a duration of at most 1h, such as 10s.")
@@ -82,15 +94,34 @@ struct QuoteCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+      let account: JSONValue =
+        off
+        ? .null
+        : try await signing.submit.api().read(RequestPath("accounts", signing.account().hex), timeout: signing.duration)
       try await signing.send { terms in
-        [
-          .protect(
-            Protection(
-              underlying: try terms.underlying(underlying), window: TimeSpan.parse(window) ?? 0,
-              quantity: quantity?.value ?? 0, delta: delta?.value ?? 0, vega: vega?.value ?? 0,
-              trades: trades, freeze: freeze.flatMap { TimeSpan.parse($0) } ?? 0))
-        ]
+        let id = try terms.underlying(underlying)
+        guard !off else { return [.protect(Protection(underlying: id, window: Self.defaultWindow))] }
+        let present = account["protections"]?.array?.first { (try? terms.underlying($0.text("underlying"))) == id }
+        return [.protect(try protection(of: id, replacing: present ?? .null))]
       }
+    }
+
+    /// The network replaces a protection as a whole, and reads 0 as no limit. So what is omitted comes from the `present` one.
+    private func protection(of underlying: UnderlyingID, replacing present: JSONValue) throws -> Protection {
+      func kept(_ name: String, scale: Int) -> Int64 { Decimal.parse(present.text(name), scale: scale) ?? 0 }
+      let protection = Protection(
+        underlying: underlying, window: TimeSpan.parse(window ?? present.text("window")) ?? Self.defaultWindow,
+        quantity: quantity?.value ?? kept("quantity", scale: Decimal.quantityScale),
+        delta: delta?.value ?? kept("delta", scale: Decimal.quantityScale),
+        vega: vega?.value ?? kept("vega", scale: Decimal.moneyScale),
+        trades: trades ?? UInt32(clamping: present["trades"]?.integer ?? 0),
+        freeze: TimeSpan.parse(freeze ?? present.text("freeze")) ?? 0)
+      guard protection.quantity > 0 || protection.delta > 0 || protection.vega > 0 || protection.trades > 0 else {
+        throw CommandFailure(
+          .failed, "the account has no limits in \(self.underlying) to keep",
+          hint: "give --quantity, --delta, --vega or --trades")
+      }
+      return protection
     }
   }
 }
@@ -99,16 +130,19 @@ struct LeaseCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lease", abstract: "Set a dead man's switch that cancels all orders after inactivity.",
     discussion: "Every transaction from the account resets the timer. `novation query account` shows when it expires.")
-  @Option(help: "Inactivity timeout, such as 30s; 0 turns the switch off.") var span: String
+  @Option(help: "Inactivity timeout, such as 30s.") var span: String?
+  @Flag(help: "Turn the switch off. The orders stay.") var off: Bool = false
   @OptionGroup var signing: SigningOptions
 
   func validate() throws {
-    if span != "0", TimeSpan.parse(span).map({ $0 <= Limits.maxLease }) != true {
-      throw ValidationError("--span is \"\(span)\", but must be 0 or a duration of at most 24h, such as 30s.")
+    if off == (span != nil) { throw ValidationError("Give either --span or --off.") }
+    if let span, TimeSpan.parse(span).map({ (1...Limits.maxLease).contains($0) }) != true {
+      throw ValidationError(
+        "--span is \"\(span)\", but must be a positive duration of at most 24h, such as 30s; --off ends the lease.")
     }
   }
 
   func run() async throws {
-    try await signing.send { _ in [.lease(span: TimeSpan.parse(span) ?? 0)] }
+    try await signing.send { _ in [.lease(span: span.flatMap { TimeSpan.parse($0) } ?? 0)] }
   }
 }

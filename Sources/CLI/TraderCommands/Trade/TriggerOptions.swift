@@ -45,6 +45,8 @@ struct TriggerOptions: ParsableArguments {
     if oco, triggers != 1 { throw ValidationError("--oco needs exactly one of --stop and --take-profit.") }
     if oto, triggers == 0 { throw ValidationError("--oto needs --stop or --take-profit.") }
     if !isLinked, triggerPrice != nil { throw ValidationError("--trigger-price needs --oco or --oto.") }
+    if trigger == .index, triggers == 0 { throw ValidationError("--trigger needs --stop or --take-profit.") }
+    if let iceberg, iceberg.value <= 0 { throw ValidationError("--iceberg is \(iceberg), but must be above zero.") }
   }
 
   /// Tells the sender of a stop-market order what it will do, and its worst prices where it has fixed ones.
@@ -53,7 +55,7 @@ struct TriggerOptions: ParsableArguments {
     let limited = fixedLimits(side, limits)
     guard keepsTrying else { return limited }
     let trying = "once triggered, it \(side == .buy ? "buys" : "sells") near the mark until the position is closed"
-    return isReduceOnly || oto ? trying : "\(trying). If there is no position to close, \(limited)"
+    return isReduceOnly ? trying : "\(trying). If there is no position to close, \(limited)"
   }
 
   private func fixedLimits(_ side: Side, _ limits: StopMarketLimits) -> String {
@@ -66,20 +68,18 @@ struct TriggerOptions: ParsableArguments {
   }
 
   /// The order itself, or what waits to place it. `limits` replace the price of what waits, and `keepsTrying` makes it a
-  /// market stop (REDUCE-2).
-  func action(_ order: PlaceOrder, limits: StopMarketLimits?, keepsTrying: Bool) -> Action {
+  /// market stop (REDUCE-2). `onlyCloses` says whether what waits is reduce-only.
+  func action(_ order: PlaceOrder, limits: StopMarketLimits?, keepsTrying: Bool, onlyCloses: Bool) -> Action {
     var order = order
     order.display = iceberg?.value ?? 0
     var exit = order
+    exit.reduceOnly = onlyCloses
     if oco || oto {
       exit.price = triggerPrice?.value ?? 0
       (exit.timeInForce, exit.goodTill, exit.postOnly, exit.slides) = (.ioc, 0, false, false)
       (exit.clientID, exit.display) = (nil, 0)
     }
-    if oto {
-      exit.side = order.side.opposite
-      exit.reduceOnly = true
-    }
+    if oto { exit.side = order.side.opposite }
     var triggers: [TriggerOrder] = []
     if let stop { triggers.append(make(exit, at: stop.value, isStop: true)) }
     if let takeProfit { triggers.append(make(exit, at: takeProfit.value, isStop: false)) }

@@ -10,6 +10,8 @@ public struct CommandFailure: Error, Equatable, CustomStringConvertible {
     case unreachable = 3
     /// Nothing final within the timeout; asking again with the same client id is safe for 3 minutes.
     case unknown = 4
+    /// A market order has executed, but has not filled completely. Its rest is cancelled.
+    case unfilled = 5
   }
 
   public var code: Code

@@ -273,7 +273,11 @@ extension NetworkTests {
       // Nobody is there any more, and the receipt says so. That is no failure of an immediate order.
       let late = take()
       #expect(late.code == 0 && late.json["orders"][0]["error"].text == "cannotFill", late.summary)
+      // The same limits end the freeze.
       #expect(devnet.ask(limits + maker).code == 0)
+      let renewed = shown().json["protections"][0]
+      #expect(renewed["quantity"].text == "0.020" && renewed["isFrozen"] == .bool(false), "\(renewed)")
+      #expect(devnet.ask(limits + ["--off"] + maker).code == 0)
       #expect(shown().json["protections"].list.isEmpty)
     }
 
