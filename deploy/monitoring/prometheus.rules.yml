@@ -398,7 +398,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} prices {{ $labels.underlying }} from one venue alone"
       - alert: NovationOldOptionChain
-        # Before chain.max_age, 10 minutes by default, ends the use of the newest chain.
         expr: min without (source) (novation_feeder_source_age_seconds{source=~".*-chain"}) > 180
         labels: { severity: page }
         annotations:

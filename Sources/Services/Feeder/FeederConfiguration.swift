@@ -11,6 +11,8 @@ public struct FeederConfiguration: Equatable, Sendable {
   /// The venues that a file need not name. Any other is contacted only if the file gives its URL, so that installing a
   /// release never makes a host contact somebody new.
   private static let defaultVenues: [Venue] = [.coinbase, .kraken, .deribit]
+  /// The playbooks of releases 0.5.0 and 0.6.0 wrote this line alone for an inventory without feeder settings.
+  private static let playbookHeader: String = "# Ansible writes this file from its inventory"
   /// A ticker that is asked for less often would be stale before the next reply.
   private static let tickerIntervalMax: Instant = Limits.freshFor - 500 * Duration64.millisecond
   /// A venue's mere preference slows a ticker down to this at most, which leaves a second for the reply.
@@ -42,6 +44,12 @@ public struct FeederConfiguration: Equatable, Sendable {
 
   /// How long a chain counts as live: a request may fail, and the next may be slow.
   var chainLiveFor: Instant { 2 * chainInterval + VenuePoller.chainTimeout }
+
+  /// How long a chain's volatilities are sent as current ones: two polls of the venue that is asked least often. A poll
+  /// lasts until its reply has come, so a venue that answers slowly but in time never causes a gap.
+  var surfaceFreshFor: Instant {
+    2 * Venue.optionVenues.map(chainInterval(at:)).reduce(VenuePoller.chainTimeout, max)
+  }
 
   /// The venues that are enabled.
   var endpoints: [Venue: Endpoint] { urls.compactMapValues { try? Endpoint(url: $0) } }
@@ -101,8 +109,15 @@ public struct FeederConfiguration: Equatable, Sendable {
   }
 
   /// Relative paths in the file start at its directory. All problems are reported at once.
+  /// An empty file is refused, because it would silently take every volatility from one venue.
   public static func load(from path: String) throws(ConfigurationError) -> FeederConfiguration {
-    try parse(try TOMLSource.read(path), file: path)
+    let text = try TOMLSource.read(path)
+    let isEmpty = text.split(whereSeparator: \.isNewline).allSatisfy { $0.first { !$0.isWhitespace } ?? "#" == "#" }
+    if isEmpty, !text.hasPrefix(playbookHeader) {
+      let message = "the file has no settings; begin with a copy of /usr/share/doc/novation/oracle.toml"
+      throw ConfigurationError(problems: [.init(file: path, line: nil, key: nil, message: message)])
+    }
+    return try parse(text, file: path)
   }
 
   /// Reads `text`; `file` is its path, for messages and relative paths.

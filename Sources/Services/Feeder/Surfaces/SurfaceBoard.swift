@@ -13,6 +13,7 @@ struct SurfaceBoard: Sendable {
   /// In their order of precedence.
   private let venues: [Venue]
   private let newJudge: ExpiryJudge
+  private let freshFor: Instant
   private var keepers: [Venue: ChainKeeper] = [:]
   private var judges: [Timestamp: ExpiryJudge] = [:]
   private var firstChainAt: Instant?
@@ -24,6 +25,7 @@ struct SurfaceBoard: Sendable {
   init(symbol: String, configuration: FeederConfiguration) {
     venues = configuration.optionVenues(of: symbol)
     newJudge = ExpiryJudge(liveFor: configuration.chainLiveFor, ageMax: configuration.chainAgeMax)
+    freshFor = configuration.surfaceFreshFor
     for venue in venues { keepers[venue] = ChainKeeper(configuration) }
   }
 
@@ -60,7 +62,8 @@ struct SurfaceBoard: Sendable {
     for expiry in expiries {
       let opinions = chains.compactMap { Self.opinion(of: $0.venue, in: $0.kept, on: expiry, marketTime: marketTime) }
       var judge = judges[expiry] ?? newJudge
-      verdicts.append(Verdict(expiry: expiry, opinions: opinions, decision: judge.decide(opinions, in: situation)))
+      let decision = judge.decide(opinions, in: situation).flatMap { maySend($0, in: situation) ? $0 : nil }
+      verdicts.append(Verdict(expiry: expiry, opinions: opinions, decision: decision))
       for opinion in opinions where opinion.isListed && judge.isContradicted(opinion.venue) { contradict(opinion) }
       current[expiry] = judge
     }
@@ -75,6 +78,13 @@ struct SurfaceBoard: Sendable {
 
   func reports(now: Instant) -> [SourceReport] {
     venues.compactMap { venue in keepers[venue].map { report(venue, $0, now: now) } }
+  }
+
+  /// The engine takes every line for a current one, and would close positions at its volatilities. If it gets none, it
+  /// carries the last surface and knows that this is old. An engine that cannot carry would stop the expiry instead, so
+  /// that one gets the kept chains for as long as they last.
+  private func maySend(_ decision: ExpiryJudge.Decision, in situation: ExpiryJudge.Situation) -> Bool {
+    !situation.engineCarriesSurfaces || situation.now - decision.askedAt <= freshFor
   }
 
   private static func opinion(of venue: Venue, in kept: ChainKeeper.Kept, on expiry: Timestamp, marketTime: Timestamp)

@@ -43,6 +43,7 @@ extension NetworkTests {
       try expectSources(feeders)
 
       setOptionVenues(to: "down")
+      try wait(for: "the feeders to leave the surface to the engine", feeders) { surface["carriedExpiries"].integer == 1 }
       feeders = []
       try network.restart()
       feeders = try startFeeders()

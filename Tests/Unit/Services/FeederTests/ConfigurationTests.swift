@@ -39,6 +39,22 @@ import Feeder
     #expect(try parse(text).venues == ["coinbase", "deribit", "kraken"])
   }
 
+  @Test func anEmptyFileIsRefusedUnlessAReleasedPlaybookWroteIt() throws {
+    let directory = TemporaryDirectory()
+    func load(_ text: String) throws -> FeederConfiguration {
+      try text.write(toFile: directory.path + "/oracle.toml", atomically: false, encoding: .utf8)
+      return try FeederConfiguration.load(from: directory.path + "/oracle.toml")
+    }
+    for text in ["", " \r\n\n", "# [venues]\n  # later\n"] {
+      let error = #expect(throws: ConfigurationError.self) { try load(text) }
+      #expect(error?.problems.first?.description.contains("has no settings") == true)
+    }
+    let header = "# Ansible writes this file from its inventory, and replaces any change that is made here.\n"
+    for text in [header, "# The sample of 0.4.0.\n[node]\n[venues]\n"] {
+      #expect(try load(text).venues == ["coinbase", "deribit", "kraken"])
+    }
+  }
+
   @Test func initNamesEveryVenueAndSoDoesTheUpgradeStep() throws {
     let written = try parse(FeederConfiguration.text(socket: "/n.sock"))
     #expect(written.indexVenues(of: "ETH") == [.coinbase, .kraken, .bitstamp, .gemini, .deribit])

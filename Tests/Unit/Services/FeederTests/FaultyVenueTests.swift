@@ -155,6 +155,16 @@ import Feeder
 
   // MARK: One option venue, or none
 
+  @Test func venuesThatAllAnswerSlowlyLeaveNoGap() throws {
+    var market = try OptionMarket.calm()
+    for venue in Venue.optionVenues { market.conduct[venue] = .slow }
+    for _ in 0..<40 {
+      market.step()
+      try #require(market.surfaces.count == OptionMarket.listed.count)
+      #expect(market.surfaces.values.allSatisfy { $0.age <= 20 * Duration64.second })
+    }
+  }
+
   @Test func aVenueThatSawAJumpJustAfterTheOthersStoppedIsFollowed() throws {
     var market = try OptionMarket.calm()
     market.conduct = [.deribit: .silent, .bybit: .silent]
@@ -170,11 +180,12 @@ import Feeder
     market.conduct = [.okx: .volatility(0.2)]
     market.run(seconds: 25)
     market.conduct = [.okx: .volatility(0.2), .deribit: .limited, .bybit: .limited]
-    market.run(seconds: 60)
-    #expect(isAt(0.6, market) && market.surfaces[1]?.sources == "")
-    #expect(market.surfaces.values.allSatisfy { $0.age >= Duration64.minute })
-    market.run(seconds: 545)
-    #expect(market.surfaces.isEmpty && market.report.lines.count == 1)
+    market.run(seconds: 10)
+    #expect(isAt(0.6, market))
+    for seconds in [11, 584] {
+      market.run(seconds: seconds)
+      #expect(market.surfaces.isEmpty && market.report.lines.count == 1)
+    }
   }
 
   @Test func twoVenuesThatWereOutvotedCountAgainOnceTheyAgree() throws {
@@ -190,15 +201,13 @@ import Feeder
   }
 
   @Test(arguments: [(Conduct.silent, 0), (.limited, 0), (.frozen, 0), (.frozenVolatilities, 300)])
-  func whenEveryOptionVenueStopsTheSurfacesAgeAndEndButTheIndexGoesOn(fault: Conduct, unnoticedFor: Int) throws {
+  func whenEveryOptionVenueStopsTheSurfacesEndButTheIndexGoesOn(fault: Conduct, unnoticedFor: Int) throws {
     var market = try OptionMarket.calm()
     for venue in Venue.optionVenues { market.conduct[venue] = fault }
-    market.run(seconds: unnoticedFor + 60)
-    let surface = try #require(market.surfaces[30])
-    #expect(surface.sources == "" && (60...70).contains(surface.age / Duration64.second))
-    #expect(Venue.optionVenues.allSatisfy { market.fault(of: $0.chainName) != nil })
-    market.run(seconds: 545)
+    market.run(seconds: unnoticedFor + 21)
     #expect(market.report.unpriced == OptionMarket.listed.count && market.report.surfaceAgeSeconds == nil)
+    market.run(seconds: 10)
+    #expect(Venue.optionVenues.allSatisfy { market.fault(of: $0.chainName) != nil })
     #expect(market.report.lines.count == 1 && market.report.lines[0]["sources"] == "bitstamp,coinbase,gemini,kraken")
     market.conduct = [:]
     market.run(seconds: 10)

@@ -22,8 +22,8 @@ import Feeder
     private var flicker = 0.0
     private(set) var report: UnderlyingReport
 
-    init() throws {
-      feed = UnderlyingFeed(symbol: "BTC", configuration: try FeederConfiguration.parse("", file: "/o.toml"))
+    init(settings: String = "") throws {
+      feed = UnderlyingFeed(symbol: "BTC", configuration: try FeederConfiguration.parse(settings, file: "/o.toml"))
       report = feed.pass(list: nil, now: now, wall: now)
     }
 
@@ -77,8 +77,22 @@ import Feeder
 
   private func carried(_ price: Double, days: Double) -> Double { price * exp(0.1 * days / 365) }
 
-  @Test func forwardsFollowTheIndexUntilTheChainIsTooOld() throws {
+  @Test(arguments: [
+    ("", 20), (#"chain.max_age = "6h""#, 20), (#"chain.interval = "2s""#, 20), (#"chain.interval = "1m""#, 120),
+    (#"chain = { interval = "2s", max_age = "5s" }"#, 5),
+  ]) func aSurfaceEndsTwoPollsAfterItsChain(settings: String, seconds: Int64) throws {
+    var rig = try Rig(settings: settings)
+    rig.sendChain()
+    try rig.pass()
+    #expect(try rig.pass(after: (seconds - 1) * Duration64.second).count == 1)
+    #expect(try rig.pass().isEmpty && rig.report.unpriced == 1 && rig.report.index == 100_000)
+    rig.sendChain()
+    #expect(try rig.pass().count == 1)
+  }
+
+  @Test func forAnEngineThatCannotCarryForwardsFollowTheIndexUntilTheChainIsTooOld() throws {
     var rig = try Rig()
+    rig.version = 4
     #expect(try rig.pass().isEmpty && rig.report.unpriced == 1)
     rig.sendChain()
     #expect(try rig.pass()[0].isNear(carried(100_000, days: 30), 0.5))
@@ -101,6 +115,8 @@ import Feeder
   @Test(arguments: [0.5, 0.97, 0.993, 0.999, 1.001, 1.004, 1.008, 1.05, 3], [true, false])
   func deribitsLieDoesNotReachTheForwards(lie: Double, shiftsForwards: Bool) throws {
     var rig = try Rig()
+    // This version gets the kept chain for as long as the lies are refused.
+    rig.version = 4
     rig.sendChain()
     try rig.pass()
     rig.deribitLie = lie
@@ -138,6 +154,8 @@ import Feeder
     rig.sendChain()
     let late = try rig.pass()[0]
     #expect(version == 1 ? late.isNear(103_200, 0.8 * 0.2 / 1.732) : late.isNear(100_000, 0.8))
-    #expect(try rig.pass(after: 359 * Duration64.second)[0].volatility >= 0.01)
+    try rig.pass(after: 358 * Duration64.second)
+    rig.sendChain()
+    #expect(try rig.pass()[0].volatility >= 0.01)
   }
 }
