@@ -53,8 +53,13 @@ struct GenesisCommand: ParsableCommand {
       help: ArgumentHelp("A validator as NAME=PUBLICKEY@HOST:PORT; repeat for more.", valueName: "validator"),
       transform: Self.validator)
     var validators: [GenesisFile.Validator] = []
-    @Flag(help: "Set the recommended price limits, trading band, surface checks, custody limits and listing rules.")
-    var protected: Bool = false
+    @Flag(
+      inversion: .prefixedNo, exclusivity: .exclusive,
+      help: """
+        Set the recommended price limits, trading band, surface checks, custody limits and listing rules. (default: \
+        protected, unless it is a test network)
+        """)
+    var protected: Bool?
     @Option(help: ArgumentHelp("Opening balance of the insurance fund, which must be paid in.", valueName: "usd"))
     var insurance: MoneyArgument?
     @Option(help: ArgumentHelp("Opening capital of the house, which must be paid in.", valueName: "usd"))
@@ -115,7 +120,7 @@ struct GenesisCommand: ParsableCommand {
           custodian: PublicKey.spelledOut(custodian ?? listingAuthority),
           listingAuthority: PublicKey.spelledOut(listingAuthority))
         created.sealing = try sealingTerms()
-        if protected {
+        if protected ?? (network != "test") {
           created.protectPrices()
           created.protectWithdrawals()
           created.listingRules = created.underlyings.map(ListingRuleDocument.recommended)

@@ -5,6 +5,12 @@ import ClearingModel
 extension GenesisFile {
   /// Sets price limits (B1), a trading band with volatility auctions (B2) and checked surfaces (SURF-2). It creates no money.
   public mutating func protectPrices() {
+    protectTrading()
+    risk = Risk(surfaceMovePpm: 150_000)
+  }
+
+  /// Sets the price limits and the trading band alone.
+  mutating func protectTrading() {
     trading = Trading(
       limitOfMarkPpm: 300_000, limitOfIndexPpm: 50_000, bandOfMarkPpm: 50_000, bandOfIndexPpm: 25_000,
       volatilityAuctionSeconds: 5)
@@ -13,7 +19,6 @@ extension GenesisFile {
       trading?.limitOfVolatilityPpm = 300_000
       trading?.bandOfVolatilityPpm = 150_000
     }
-    risk = Risk(surfaceMovePpm: 150_000)
   }
 
   /// CUSTODY-10: the default limits and delay for a lone custodian, written out so that they can be edited.
@@ -32,6 +37,6 @@ extension GenesisFile {
     let missing = safeguards.filter { $0.settings.allSatisfy { $0 ?? 0 == 0 } }.map(\.name)
     guard !missing.isEmpty else { return nil }
     return "this genesis is unprotected: it lacks \(missing.joined(separator: ", ")); "
-      + "`novation genesis create --protected` sets the recommended safeguards"
+      + "a quorum can add them to a running network with `novation validator propose parameter`"
   }
 }

@@ -18,6 +18,8 @@ extension GenesisFile {
     file.liquidation?.insurance = nil
     file.liquidation?.houseCapital = nil
     file.protocolVersion = version
+    // The anchor's genesis does not show the limits that its validators have added since.
+    if network != "test", trading == nil { file.protectTrading() }
     return file
   }
 }

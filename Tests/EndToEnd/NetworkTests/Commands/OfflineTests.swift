@@ -208,6 +208,27 @@ extension NetworkTests {
       return home
     }
 
+    @Test func onlyATestNetworkOrAnOptionLeavesAGenesisUnprotected() throws {
+      defer { folder.remove() }
+      let key = run("key", "new", "house", "--unencrypted", "--json").json["publicKey"].text
+      func create(_ options: String) -> Program.Result {
+        let terms = ["--name", "n", "--custodian", key, "--listing-authority", key, "--force"]
+        return Program.run(["genesis", "create", folder.path("g")] + terms + options.split(separator: " ").map(String.init))
+      }
+      for (options, isProtected) in [
+        ("", true), ("--protected", true), ("--no-protected", false), ("--network test", false),
+        ("--network test --protected", true),
+      ] {
+        let created = create(options)
+        try #require(created.code == 0, created.summary)
+        let genesis = try #require(JSON.parse(folder.read("g")))
+        for section in ["trading", "risk", "custody", "listingRules"] {
+          #expect(genesis.keys.contains(section) == isProtected, "\(options): \(section)")
+        }
+      }
+      #expect(create("--protected --no-protected").code == 2)
+    }
+
     @Test func aHomeIsMadeAndChecked() throws {
       defer { folder.remove() }
       let home = try makeHome()

@@ -117,6 +117,14 @@ import Wire
     #expect(throws: GenesisError.self) { try file.genesis() }
   }
 
+  @Test(arguments: ["main", "test"]) func aRealNetworksShardHasPriceLimitsEvenIfItsAnchorBeganWithout(network: String) throws {
+    var anchor = try made()
+    try anchor.add(validator(3, port: 1))
+    anchor.network = network
+    let shard = try anchor.shard(named: "east", groupKey: .zero, version: newestProtocolVersion)
+    #expect((shard.trading?.limitOfMarkPpm != nil) == (network == "main"))
+  }
+
   @Test func `GAP-2: funds that permit no leverage are a warning, except on a test network`() throws {
     var file = try made()
     #expect(file.allowanceWarning?.contains("funds of 0 USD and permits no leverage") == true)
