@@ -17,7 +17,7 @@ struct InstrumentCommand: AsyncParsableCommand {
 
         novation instrument add BTC-25DEC26-150000-C --tick 5 --lot 0.01 --key listing
         novation instrument halt BTC-25DEC26-150000-C --key listing
-        novation instrument halt BTC --reason "index under review" --key listing
+        novation instrument halt BTC --reason "listing under review" --key listing
         novation instrument rule BTC --weeks 4 --key listing
 
       \(MeasureHelp.roles)
@@ -113,7 +113,12 @@ struct InstrumentCommand: AsyncParsableCommand {
   struct Halt: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "halt", abstract: "Halt or restrict trading; orders stay, and can be cancelled.",
-      discussion: MeasureHelp.roles)
+      discussion: """
+        Accounts below their stop level still have their positions closed at the index. Only the risk manager or a \
+        quorum can stop that, by a doubt of the price.
+
+        \(MeasureHelp.roles)
+        """)
 
     enum State: String, WordArgument { case halted, cancelOnly, reduceOnly, postOnly, auction }
 
@@ -133,6 +138,7 @@ struct InstrumentCommand: AsyncParsableCommand {
       try await selection.set(InstrumentState(name: state.rawValue) ?? .halted) {
         measure.imposing(state == .reduceOnly ? .reduceOnly : .halt, on: $0)
       }
+      selection.signing.next("Cures go on. If the index may be wrong, the risk manager has `risk halt --doubt-price`.")
     }
   }
 

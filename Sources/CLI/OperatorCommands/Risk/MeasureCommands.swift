@@ -29,27 +29,30 @@ extension RiskCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "halt", abstract: "Halt an underlying, as the risk manager; orders stay, and can be cancelled.",
       discussion: """
-        Cures go on during a halt: an account that the index puts below its stop level is torn up at the mark. If the \
-        index may be wrong, add --doubt-price, also during a halt that is already in force.
+        An account that the index puts below its stop level has its positions closed at the mark. If the index is wrong, \
+        that makes a false loss final. If it is right, waiting leaves debts. So choose --doubt-price or --trust-price. A \
+        doubt can also join a halt that is already in force.
 
         \(MeasureHelp.roles)
         """)
     @OptionGroup var target: Target
-    @Flag(help: "Also stop cures, liquidation, stop orders and holders' withdrawals, for at most 5 minutes.")
+    @Flag(help: "The index may be wrong: close no position, and hold stops and withdrawals, for at most 5 minutes.")
     var doubtPrice: Bool = false
+    @OptionGroup var trust: TrustPriceFlag
 
     func validate() throws {
+      guard doubtPrice != trust.trustPrice else {
+        throw ValidationError("Give either --doubt-price, if the index may be wrong, or \(TrustPriceFlag.choice).")
+      }
       if doubtPrice { try target.measure.span?.require(in: Duration64.second...RiskControls.managersDoubtMax, "--for") }
     }
 
     func run() async throws {
       if doubtPrice { try await target.signing.requirePriceDoubts() }
       try await target.impose(doubtPrice ? .doubtPrice : .halt)
-      guard !target.signing.submit.json.json else { return }
+      guard doubtPrice, !target.signing.submit.json.json else { return }
       let advice =
-        doubtPrice
-        ? "Cures wait until the doubt ends. A quorum can prolong it: `novation validator propose confirm UNDERLYING doubt-price`."
-        : "Cures go on during a halt. If the index may be wrong, repeat this with --doubt-price (from protocol version 6)."
+        "Cures wait until the doubt ends. A quorum can prolong it: `novation validator propose confirm UNDERLYING doubt-price`."
       Terminal.output.write(TextLayout.fit(advice + "\n", width: Terminal.output.style.width))
     }
   }
@@ -72,6 +75,14 @@ extension RiskCommand {
 
     func run() async throws { try await target.impose(.margin, raise: raise) }
   }
+}
+
+/// A plain halt leaves cures running (HALT-8). Whoever could doubt the price instead has to choose, because neither is always safe.
+struct TrustPriceFlag: ParsableArguments {
+  static let choice: String = "--trust-price, to go on closing the positions of accounts below their stop level"
+
+  @Flag(help: "The index is right: during the halt, go on closing positions of accounts below their stop level.")
+  var trustPrice: Bool = false
 }
 
 struct RaiseArgument: TypedArgument {
@@ -126,7 +137,7 @@ extension SigningOptions {
     guard version < needed else { return }
     throw CommandFailure(
       .failed, "a doubt of the price needs protocol version \(needed), but the network runs version \(version)",
-      hint: "nothing was sent; a plain halt stops trading, but cures go on")
+      hint: "nothing was sent; a halt with --trust-price stops trading, but cures go on")
   }
 
   private func statusAndVersion() async throws -> (status: JSONValue, version: ProtocolVersion) {

@@ -60,6 +60,7 @@ extension ValidatorCommand.Propose {
       discussion: "The reason and the raise are the risk manager's, unless you give others.\n\n" + MeasureHelp.roles)
     @OptionGroup var choice: MeasureChoice
     @Option(help: "What to add to the initial margin, such as 50%.") var raise: RaiseArgument?
+    @OptionGroup var trust: TrustPriceFlag
     @OptionGroup var measure: MeasureOptions
 
     func run() async throws {
@@ -73,6 +74,7 @@ extension ValidatorCommand.Propose {
           .failed, "the risk manager has no such measure in force",
           hint: "nothing was sent; give --reason to impose a new one")
       }
+      try requireChoiceOfPrice(for: kind, isNew: inForce == nil)
       let percent = raise?.percent ?? UInt16(clamping: inForce?["raisePercent"]?.integer ?? 0)
       guard (percent > 0) == (kind == .margin) else {
         throw CommandFailure(
@@ -81,6 +83,17 @@ extension ValidatorCommand.Propose {
       }
       try await choice.propose(
         measure.imposing(kind, on: underlying, raisePercent: percent, defaultReason: inForce?.text("reason") ?? ""))
+    }
+
+    /// For a halt that is only confirmed, the risk manager has made the choice.
+    private func requireChoiceOfPrice(for kind: Measure.Kind, isNew: Bool) throws(CommandFailure) {
+      if trust.trustPrice, kind != .halt {
+        throw CommandFailure(.failed, "only a halt takes --trust-price", hint: "nothing was sent")
+      }
+      guard kind == .halt, isNew, !trust.trustPrice else { return }
+      throw CommandFailure(
+        .failed, "a halt does not stop positions from being closed at the index",
+        hint: "nothing was sent; propose doubt-price if the index may be wrong, or add \(TrustPriceFlag.choice)")
     }
   }
 

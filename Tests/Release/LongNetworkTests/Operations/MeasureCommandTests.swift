@@ -31,7 +31,7 @@ extension NetworkTests {
       #expect(devnet.states(of: "BTC").isSuperset(of: ["halted", "open"]))
       devnet.refuses("instrument halt BTC ETH --key authority", "one underlying")
       devnet.refuses("instrument halt DOGE --key authority", "DOGE")
-      devnet.refuses("risk halt BTC --reason x --key bob", version == "3" ? "version 4" : "Sign as the risk manager")
+      devnet.refuses("risk halt BTC --trust-price --reason x --key bob", version == "3" ? "version 4" : "Sign as the risk manager")
       if version == "3" { devnet.refuses("risk halt BTC --doubt-price --reason x --key bob", "version 6") }
     }
 
@@ -44,8 +44,15 @@ extension NetworkTests {
         api.status["underlyings"][0]["measures"].list.map { $0["kind"].text + " " + $0["source"].text }
       }
       try devnet.accepts("validator propose risk-manager \(devnet.account("bob")) \(vote)")
-      let advice = try devnet.accepts("risk halt BTC --reason review --key bob")
-      #expect(advice.contains("Cures go on") && advice.contains("--doubt-price"), "\(advice)")
+      for choice in ["", " --doubt-price --trust-price"] {
+        devnet.refuses("risk halt BTC --reason review --key bob" + choice, "Give either --doubt-price")
+      }
+      devnet.refuses("validator propose confirm BTC halt --reason review \(vote)", "--trust-price")
+      devnet.refuses("validator propose confirm BTC doubt-price --trust-price --reason review \(vote)", "only a halt")
+      try devnet.accepts("validator propose confirm BTC halt --trust-price --reason review --dry-run \(vote)")
+      #expect(measures().isEmpty)
+      try devnet.accepts("risk halt BTC --trust-price --reason review --key bob")
+      try devnet.accepts("validator propose confirm BTC halt --dry-run \(vote)")
       devnet.refuses("risk halt BTC --doubt-price --reason review --for 6m --key bob", "--for is 6m")
       try devnet.accepts("risk halt BTC --doubt-price --reason review --key bob")
       #expect(measures() == ["halt riskManager", "doubtPrice riskManager"])
@@ -66,8 +73,8 @@ extension NetworkTests {
       let (vote, reason) = ("--key \(devnet.home(0))/identity.key", "<script>alert(1)</script>")
       func measures() -> [JSON] { api.status["underlyings"][0]["measures"].list }
       try devnet.accepts("validator propose risk-manager \(devnet.account("bob")) \(vote)")
-      devnet.refuses("risk halt BTC --reason \u{1b}[2J --key bob", "control characters")
-      devnet.refuses("risk halt BTC --reason x --for 2h --key bob", "--for is 2h")
+      devnet.refuses("risk halt BTC --trust-price --reason \u{1b}[2J --key bob", "control characters")
+      devnet.refuses("risk halt BTC --trust-price --reason x --for 2h --key bob", "--for is 2h")
 
       try devnet.accepts("risk reduce-only BTC --reason \(reason) --key bob")
       #expect(measures().map { $0["reason"].text } == [reason] && measures().first?["until"] != .null)
