@@ -1,8 +1,8 @@
 // Finds values of a change that the chain would accept, but that cannot work.
 //
-// The chain checks only what every node can decide alike, and its released rules never change. So these checks are advice to the one
-// who signs: a refusal where the value can never work, and a warning where an unusual network could still want it. A command that is
-// not strict (`StrictFlag`) turns the refusals into warnings too.
+// The chain checks only what every node can decide alike, and its released rules never change. So the command that signs makes these
+// checks. It refuses a value that cannot work or looks mistyped, and warns of a consequence that a sound change can have too.
+// `--no-strict` skips them all.
 
 import Client
 import CommandKit
@@ -23,9 +23,6 @@ struct Objections {
     Objections(refusals: first.refusals + second.refusals, warnings: first.warnings + second.warnings)
   }
 
-  /// The same objections, for a command that sends the change anyway.
-  var asWarnings: Objections { Objections(warnings: refusals + warnings) }
-
   /// Refuses a key that is no Ed25519 point of the right order.
   static func toSigning(with key: PublicKey) -> Objections {
     guard Ed25519.agreementKey(of: key) == nil else { return Objections() }
@@ -33,7 +30,7 @@ struct Objections {
   }
 }
 
-/// Asks the node for what the checks of one change need. A question that gets no answer only leaves its check out.
+/// Asks the node for what the checks of one change need.
 struct ChangeReview {
   /// Over how many blocks the pace of the chain is measured.
   private static let paceBlocks: Height = 100
@@ -43,7 +40,7 @@ struct ChangeReview {
   let timeout: Duration
 
   /// - Parameter values: The old and new values, as the node describes the change.
-  func objections(to change: ValidatorChange, values: [JSONValue], isProposal: Bool) async -> Objections {
+  func objections(to change: ValidatorChange, values: [JSONValue], isProposal: Bool) async throws -> Objections {
     let set = SetReview(roster)
     switch change {
     case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data:
@@ -57,16 +54,16 @@ struct ChangeReview {
     case .parameter(let new):
       return TermsReview.objections(to: new, values: values, roster: roster)
     case .market(.settings):
-      return await terms()?.objections(toSettings: values) ?? Objections()
+      return try await terms().objections(toSettings: values)
     case .attestationKey(let key):
-      return key == nil ? Objections() : await terms()?.objectionsToAttestationKey ?? Objections()
+      return key == nil ? Objections() : try await terms().objectionsToAttestationKey
     // The chain refuses every value of these that cannot work.
     case .market(.underlying), .market(.payment), .market(.measure), .market(.correction): return Objections()
     }
   }
 
-  private func terms() async -> TermsReview? {
-    (try? await api.read(RequestPath("parameters"), timeout: timeout))?["market"].map(TermsReview.init)
+  private func terms() async throws -> TermsReview {
+    TermsReview(try await api.read(RequestPath("parameters"), timeout: timeout)["market"] ?? .null)
   }
 
   /// The mean time between the latest blocks.

@@ -30,6 +30,7 @@ struct StepRefusal {
     case "notAuthorized":
       "nothing was sent; check that --key is the validator's operator key, or without one its identity key"
     case Self.unsafeCode: "nothing was sent; fix that first, or use --unsafe to accept the outage"
+    case nil: "nothing was sent; if you do mean it, add --no-strict"
     default: "nothing was sent"
     }
   }
@@ -47,9 +48,9 @@ struct ChangeStep {
   /// Whether this is the approval that completes the quorum.
   private(set) var isDeciding: Bool = false
   private var warnings: [String] = []
-  /// A `ChangeForecastDocument`. Nil for a withdrawal, and from a node of an early release.
+  /// A `ChangeForecastDocument`. Nil for a withdrawal.
   private var described: JSONValue?
-  /// A `SafetyVerdict` (GUARD-2). Nil for a change that moves no seat, and from a node of an earlier release.
+  /// A `SafetyVerdict` (GUARD-2). Nil for a change that moves no seat.
   private var safety: JSONValue?
   /// The pending changes that ask for the same as this proposal, the one to prefer first.
   private var equalChanges: [(id: ChangeID, isOwn: Bool)] = []
@@ -84,7 +85,7 @@ struct ChangeStep {
     }
     var step = ChangeStep(action: .proposeChange(change), signing: signing, change: change)
     try await step.askNode(withImpact: withImpact)
-    await step.review(in: roster)
+    try await step.review(in: roster)
     return step
   }
 
@@ -96,7 +97,7 @@ struct ChangeStep {
     let approvals = document["changes"]?.array?.first { $0.text("id") == String(id) }?["approvals"]?.array ?? []
     step.isDeciding = approvals.count + 1 >= roster.quorum
     try await step.askNode(withImpact: withImpact)
-    await step.review(in: roster)
+    try await step.review(in: roster)
     return step
   }
 
@@ -106,8 +107,7 @@ struct ChangeStep {
     return step
   }
 
-  /// What to do instead on an earlier version; nil for a change that those have too. A node of an earlier release could not even
-  /// decode the question.
+  /// What to do instead on an earlier version; nil for a change that those have too.
   private static func adviceBeforeVersion5(for change: ValidatorChange) -> String? {
     switch change {
     case .replace: "use `novation validator propose add`, and then `propose remove`"
@@ -134,13 +134,10 @@ struct ChangeStep {
     }
   }
 
-  private mutating func review(in roster: Roster) async {
-    guard let change, refusal?.isAboutNode != false else { return }
-    let found = await ChangeReview(roster: roster, api: signing.submit.socket.api, timeout: signing.duration)
+  private mutating func review(in roster: Roster) async throws {
+    guard signing.submit.isStrict, let change, refusal?.isAboutNode != false else { return }
+    let objections = try await ChangeReview(roster: roster, api: signing.submit.socket.api, timeout: signing.duration)
       .objections(to: change, values: described?["values"]?.array ?? [], isProposal: approved == nil)
-    // No script is older than the review of a proposal that came with protocol version 5.
-    let isNewProposal = approved == nil && Self.adviceBeforeVersion5(for: change) != nil
-    let objections = signing.submit.isStrict || isNewProposal ? found : found.asWarnings
     warnings = objections.warnings
     if let reason = objections.refusals.first { refusal = StepRefusal(code: nil, message: reason) }
   }

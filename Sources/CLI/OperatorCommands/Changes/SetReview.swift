@@ -12,7 +12,7 @@ struct SetReview {
 
   func objections(toCommitteeChange change: ValidatorChange) -> Objections {
     var found = Objections()
-    if let key = change.newKey { found = objections(toIdentityKey: key, rotating: change.rotation?.former) }
+    if let key = change.newKey { found = objections(toIdentityKey: key) }
     if let new = change.newcomer { found = found + objections(toName: new.name) + clashesWithStandbys(new) }
     if let former = change.rotation?.former, let member = roster.member(former), member.operatorKey == nil {
       found = found + endOfAttestationKey(of: member)
@@ -28,7 +28,7 @@ struct SetReview {
 
   func objections(toNominating new: Validator, version: ProtocolVersion) -> Objections {
     let found =
-      objections(toIdentityKey: new.key, rotating: nil) + objections(toName: new.name)
+      objections(toIdentityKey: new.key) + objections(toName: new.name)
       + objections(to: new.address, of: nil)
     let concentration = SeatConcentration(of: roster.validators)
     let held = concentration.seats(sharing: \.operatorName, with: new).count
@@ -48,28 +48,21 @@ struct SetReview {
   // MARK: Keys
 
   func objections(toOperatorKey key: PublicKey, of identity: PublicKey) -> Objections {
-    var found = Objections.toSigning(with: key)
-    if let user = roster.all.first(where: { $0.attestationKey == key }) {
-      let use = "this is the attestation key of \(user.name), which is meant to be on a server"
-      found = found + (user.validator.key == identity ? .warning(use) : .refusal(use))
-    }
-    return found + (roster.member(identity).map(endOfAttestationKey) ?? Objections())
+    objections(toRoleKey: key) + (roster.member(identity).map(endOfAttestationKey) ?? Objections())
   }
 
   func objections(toRoleKey key: PublicKey) -> Objections {
     guard let user = roster.all.first(where: { $0.attestationKey == key }) else { return .toSigning(with: key) }
-    return .warning("this is the attestation key of \(user.name), which is meant to be on a server")
+    return .refusal("this is the attestation key of \(user.name), which is meant to be on a server")
   }
 
   /// A key has one vote and one attestation, so two validators cannot share it (OPERATOR-2, ATTEST-2).
-  private func objections(toIdentityKey key: PublicKey, rotating former: PublicKey?) -> Objections {
+  private func objections(toIdentityKey key: PublicKey) -> Objections {
     guard let user = roster.all.first(where: { $0.operatorKey == key || $0.attestationKey == key }) else {
       return .toSigning(with: key)
     }
     let use = "this is the \(user.operatorKey == key ? "operator" : "attestation") key of \(user.name)"
-    return user.validator.key == former
-      ? .warning("\(use), and would then also be its identity key")
-      : .refusal("\(use), but a node needs a key of its own, which `novation init` makes")
+    return .refusal("\(use), but a node needs a key of its own, which `novation init` makes")
   }
 
   /// ATTEST-3
@@ -101,7 +94,7 @@ struct SetReview {
       return .warning("the address \(shown) works only while all validators are on one host")
     }
     if kind == .loopback, !isOneHost {
-      return .warning("\(shown) is a loopback address, which validators on other hosts reach only through a tunnel")
+      return .refusal("\(shown) is a loopback address, which validators on other hosts reach only through a tunnel")
     }
     if kind == .privateAddress, !others.isEmpty, others.allSatisfy({ $0 == .publicAddress }) {
       return .warning("\(shown) is a private address, but all other validators have public ones")
@@ -111,7 +104,7 @@ struct SetReview {
 
   private func objections(toName name: String) -> Objections {
     guard UInt(name) != nil else { return Objections() }
-    return .warning("the name \(printable(name)) is a number, which commands also read as a validator's index")
+    return .refusal("the name \(printable(name)) is a number, which commands also read as a validator's index")
   }
 
   private func clashesWithStandbys(_ new: Validator) -> Objections {

@@ -25,11 +25,7 @@ extension ValidatorCommand {
 
     func run() async throws {
       let new = try newcomer.validator()
-      let objections = try await review(new)
-      if let reason = objections.refusals.first {
-        throw CommandFailure(.failed, "refused: \(reason)", hint: "nothing was sent")
-      }
-      for warning in objections.warnings { Terminal.warn(warning) }
+      if signing.submit.isStrict { try await review(new) }
       guard try await StandbyVote(step: .nominate(new), signing: signing).send() else { return }
       signing.next(
         """
@@ -38,17 +34,11 @@ extension ValidatorCommand {
         """)
     }
 
-    /// Unless the command is strict, neither an objection nor a failed read stops the nomination.
-    private func review(_ new: Governance.Validator) async throws -> Objections {
-      let isStrict = signing.submit.isStrict
-      do {
-        let roster = Roster(try await signing.validators())
-        let found = SetReview(roster).objections(toNominating: new, version: try await signing.protocolVersion())
-        return isStrict ? found : found.asWarnings
-      } catch {
-        if isStrict { throw error }
-        return Objections.warning("the nomination could not be checked: \(error)")
-      }
+    private func review(_ new: Governance.Validator) async throws {
+      let roster = Roster(try await signing.validators())
+      let objections = SetReview(roster).objections(toNominating: new, version: try await signing.protocolVersion())
+      if let reason = objections.refusals.first { throw StepRefusal(code: nil, message: reason).failure }
+      for warning in objections.warnings { Terminal.warn(warning) }
     }
   }
 

@@ -1,4 +1,4 @@
-// Objections to parameter values that are within their ranges, but change nothing or make a feature unusable.
+// Objections to parameter values that are within their ranges, but change nothing, remove a protection or make a feature unusable.
 
 import CommandKit
 import Governance
@@ -41,7 +41,7 @@ struct TermsReview {
     if Self.changesNothing(values), announced.isDisjoint(with: proposed.keys) {
       return .warning("this changes nothing")
     }
-    return Objections(warnings: narrowWidths(proposed) + closedWithdrawals(proposed))
+    return Objections(refusals: narrowWidths(proposed) + closedWithdrawals(proposed))
   }
 
   var objectionsToAttestationKey: Objections {
@@ -57,14 +57,16 @@ struct TermsReview {
   private func narrowWidths(_ proposed: [String: String]) -> [String] {
     Self.widths.compactMap { names in
       let widest = names.compactMap { Int64(proposed[$0] ?? inForce[$0] ?? "") }.max() ?? 0
-      guard let name = names.first(where: { proposed[$0] != nil }), (1..<Self.widthMinPpm).contains(widest) else {
-        return nil
+      guard let name = names.first(where: { proposed[$0] != nil }), widest < Self.widthMinPpm else { return nil }
+      guard widest > 0 else {
+        let isOn = names.contains { inForce[$0] ?? "0" != "0" }
+        return isOn ? "\(name) of 0 would switch this protection off, and not tighten it" : nil
       }
       return "\(name) would leave a width of only \(widest) parts per million; write a percentage as \(widest)%"
     }
   }
 
-  /// CUSTODY-5. A quorum may want this in an emergency.
+  /// CUSTODY-5. A quorum that wants this in an emergency gives `--no-strict`.
   private func closedWithdrawals(_ proposed: [String: String]) -> [String] {
     func amount(_ name: String) -> Amount? {
       (proposed[name] ?? inForce[name]).flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }

@@ -163,8 +163,8 @@ extension ValidatorCommand {
     static let configuration = CommandConfiguration(
       commandName: "approve", abstract: "Approve a proposed change.",
       discussion: """
-        It shows the change before it signs. At a prompt or with --strict, it refuses one with a value that can \
-        never work, and otherwise it warns. The last approval starts the resharing, so it first waits for a new \
+        It shows the change before it signs, and refuses one with a value that cannot work, unless you give \
+        --no-strict. The last approval starts the resharing, so it first waits for a new \
         node to connect and catch up, for at most --timeout. It refuses a change that would stop blocks, proofs or \
         prices. Repeating it is harmless.
         """)

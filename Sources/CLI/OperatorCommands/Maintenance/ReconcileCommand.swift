@@ -99,25 +99,16 @@ struct ReconcileCommand: AsyncParsableCommand {
       commandName: "finish", abstract: "Open the market and release the payouts; this is final.",
       discussion: """
         From protocol version 5, a debtor's waiting withdrawals return to its account and pay its debt. Version 4 would \
-        pay them out. There, while a debtor has an open withdrawal, this command refuses at a prompt or with \
-        --strict, and otherwise warns.
+        pay them out. There, while a debtor has an open withdrawal, this command refuses.
         """)
     @Flag(help: "Under protocol version 4, finish although a debtor will be paid.") var payDebtors: Bool = false
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
-      if !payDebtors { try await checkDebtors() }
-      try await ReconcileCommand.send(signing) { _ in [.attest(ReconciliationStep.finish.attestation)] }
-    }
-
-    /// Unless the command is strict, neither a debtor nor a failed read stops it.
-    private func checkDebtors() async throws(CommandFailure) {
-      do throws(CommandFailure) {
+      if signing.submit.isStrict, !payDebtors {
         try await DebtorCheck(api: signing.submit.socket.api, timeout: signing.duration).run()
-      } catch {
-        if signing.submit.isStrict { throw error }
-        Terminal.warn(error.message)
       }
+      try await ReconcileCommand.send(signing) { _ in [.attest(ReconciliationStep.finish.attestation)] }
     }
   }
 }

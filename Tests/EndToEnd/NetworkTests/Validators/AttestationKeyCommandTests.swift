@@ -76,9 +76,9 @@ extension NetworkTests {
       defer { folder.remove() }
       let node = try startNode()
       defer { node.send(SIGKILL) }
-      let refused = ask("validator propose parameter sealing 1 --strict --key \(identity)")
+      let refused = ask("validator propose parameter sealing 1 --key \(identity)")
       #expect(refused.code == 1 && refused.error.contains("needs a group key"), refused.summary)
-      let unspecified = ask("validator nominate spare carol 0.0.0.0:7470 --strict --key \(identity)")
+      let unspecified = ask("validator nominate spare carol 0.0.0.0:7470 --key \(identity)")
       #expect(unspecified.code == 1 && unspecified.error.contains("an address to listen on"), unspecified.summary)
       let loopback = ask("validator nominate spare carol 127.0.0.1:9 --key \(identity)")
       #expect(loopback.error.contains("warning: 127.0.0.1:9 is a loopback address"), loopback.summary)

@@ -32,8 +32,8 @@ extension NetworkTests {
       return run("approve \(id) --wait --unseen --json", as: 2, on: devnet)
     }
 
-    @Test func valuesThatCannotWorkAreRefusedAndDoubtfulOnesGetAWarning() throws {
-      let devnet = try Devnet(["--no-instruments"])
+    @Test func valuesThatCannotWorkAreRefusedAndConsequencesAreNamed() throws {
+      let devnet = try Devnet(["--no-instruments", "--protected"])
       defer { devnet.tearDown() }
       let (alice, bob) = (devnet.account("alice"), devnet.account("bob"))
       try must("operator-key alice", as: 3, on: devnet)
@@ -52,8 +52,16 @@ extension NetworkTests {
         ("nominate spare \(alice) 127.0.0.1:9", "is the operator key of node3"),
         ("propose replace-key node1 \(alice)", "is the operator key of node3"),
         ("propose operator-key node1 bob", "is the attestation key of node2"),
+        ("propose operator-key node2 bob", "is the attestation key of node2"),
+        ("propose custodian bob", "is the attestation key of node2"),
+        ("propose replace-key node3 \(alice)", "is the operator key of node3"),
+        ("propose add 7 \(devnet.account("maker1")) 127.0.0.1:9", "the name 7 is a number"),
+        ("propose parameter trading.limitOfVolatilityPpm 15", "write a percentage as 15%"),
+        ("propose parameter trading.limitOfMarkPpm 0 trading.limitOfIndexPpm 0", "switch this protection off"),
+        ("propose parameter custody.accountDaily 0", "nobody could withdraw"),
       ] {
-        let result = run(line + " --strict", on: devnet)
+        let result = run(line, on: devnet)
+        #expect(result.error.contains("--no-strict"), "\(line): \(result.summary)")
         #expect(
           result.code == 1 && result.error.contains(reason) && result.output.isEmpty, "\(line): \(result.summary)")
       }
@@ -62,9 +70,6 @@ extension NetworkTests {
       for (line, warning) in [
         ("propose data node0", "changes nothing"), ("propose parameter fees.takerPpm 300", "changes nothing"),
         ("propose address node1 0.0.0.0:9", "only while all validators are on one host"),
-        ("propose parameter trading.limitOfVolatilityPpm 15", "write a percentage as 15%"),
-        ("propose parameter custody.accountDaily 0", "nobody could withdraw"),
-        ("propose custodian bob", "is the attestation key of node2"),
         ("propose operator-key node2 maker1", "ends the attestation key of node2"),
       ] {
         let result = try must(line + " --dry-run --json", on: devnet)
@@ -75,14 +80,12 @@ extension NetworkTests {
       let sound = try must("propose parameter fees.takerPpm 250 --dry-run", on: devnet)
       #expect(sound.error.isEmpty, sound.summary)
 
-      // A script that does not ask for the refusal is only warned, unless the command never sent such a value.
       for line in ["propose address node1 224.0.0.1:7470", "nominate spare \(devnet.account("maker1")) 224.0.0.1:7470"]
       {
-        let sent = try must(line, on: devnet)
-        #expect(sent.error.contains("warning: the address 224.0.0.1:7470 is a multicast address"), sent.summary)
+        let sent = try must(line + " --no-strict", on: devnet)
+        #expect(!sent.error.contains("multicast"), sent.summary)
       }
       #expect(devnet.api(0).get("/v1/validators").json["changes"].list.count == 1)
-      #expect(run("propose replace node1 new \(bob) 127.0.0.1:9 --unseen", on: devnet).code == 1)
     }
 
     /// Another program can propose anything that the chain accepts.
@@ -104,10 +107,10 @@ extension NetworkTests {
       let answer = devnet.api(0).post("/v1/transactions", type: "application/octet-stream", proposal.wireBytes)
       try #require(answer.json["status"].text == "final", answer.summary)
       for (id, reason) in [(1, "is the broadcast address"), (2, "nobody can sign with it")] {
-        let result = run("approve \(id) --strict", as: 1, on: devnet)
+        let result = run("approve \(id)", as: 1, on: devnet)
         #expect(result.code == 1 && result.error.contains(reason), result.summary)
-        let sent = try must("approve \(id)", as: 1, on: devnet)
-        #expect(sent.error.contains("warning: ") && sent.error.contains(reason), sent.summary)
+        let sent = try must("approve \(id) --no-strict", as: 1, on: devnet)
+        #expect(!sent.error.contains(reason), sent.summary)
       }
     }
 

@@ -8,10 +8,9 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct ResumedDebtorTests {
-    /// Under version 4 it is the command that protects the house, and the custodian who returns the withdrawal. A script
-    /// that is not strict is only warned.
-    @Test(arguments: zip([5, 4, 4], [true, true, false]))
-    func `RESUME-10 The debt is taken first, and the books show it`(version: Int, isStrict: Bool) throws {
+    /// Under version 4 it is the command that protects the house, and the custodian who returns the withdrawal.
+    @Test(arguments: [5, 4])
+    func `RESUME-10 The debt is taken first, and the books show it`(version: Int) throws {
       let book = try Runbook("## Reconcile", in: "docs/recovery.md", blocks: 1, ports: ["7480"])
       defer { book.tearDown() }
       @discardableResult func run(_ script: String) throws -> Program.Result {
@@ -69,13 +68,8 @@ extension NetworkTests {
       #expect(try statement() == ["0.000000", "90000.000000"])
 
       let finish = "novation reconcile finish --key custodian"
-      guard isStrict else {
-        let finished = try run(finish)
-        #expect(finished.error.contains("warning: protocol version 4 would pay accounts that owe"), finished.summary)
-        return
-      }
       if version == 4 {
-        #expect(try run("! " + finish + " --strict").error.contains("by these withdrawals: 1"))
+        #expect(try run("! " + finish).error.contains("by these withdrawals: 1"))
         try run("novation attest payment 1 --refused --key custodian")
       }
       try run(finish)
