@@ -77,6 +77,7 @@ lose_host() {
 on() { leader=${leaders[$1]}; }
 
 # start_venues HOST VENUE... serves those venues on the host's loopback, and names them in its variables in place of the real ones.
+# It leaves the other venues out.
 start_venues() {
   local host=$1 places=${machines[$1]}/root/venues venue
   nsenter --target "${leaders[$host]}" --net python3 -B Tests/EndToEnd/Venues/venues.py --certificate none --dir "$places" >>"$log" 2>&1 &
@@ -86,8 +87,23 @@ start_venues() {
   mkdir -p "$desk/host_vars/$host"
   {
     printf 'novation_feeder_settings:\n  venues:\n'
-    for venue in "${@:2}"; do echo "    $(grep -o "\"$venue\": \"http://127[^\"]*\"" "$places/venues.json")"; done
+    for venue in coinbase kraken bitstamp gemini deribit okx bybit; do
+      if [[ " ${*:2} " == *" $venue "* ]]; then
+        echo "    $(grep -o "\"$venue\": \"http://127[^\"]*\"" "$places/venues.json")"
+      else
+        echo "    $venue: ''"
+      fi
+    done
   } >"$desk/host_vars/$host/venues.yml"
+}
+
+# Makes the roles' keys in the desk's folder `keys`, and puts their public keys into the manual's inventory.
+name_the_roles() {
+  local role key
+  for role in custodian listing; do
+    key=$(.build/novation key new "$role" --unencrypted --keystore "$desk/keys" --json 2>>"$log" | grep -oP '"publicKey" *: *"\K\w+')
+    sed -i "s/${role^^}_PUBLIC_KEY/$key/" "$desk/inventory.yml"
+  done
 }
 
 # Runs a command line at the desk, and leaves what it printed in `output`.

@@ -58,6 +58,7 @@ check_the_sources() {
   at_desk "ansible-lint --offline --strict deploy/ansible" || refuse "ansible-lint fails"
   block "ansible-inventory" >"$desk/inventory.yml"
   cmp "$desk/inventory.yml" deploy/ansible/inventory.example.yml
+  name_the_roles
   # A standby would take the seat of the host that this test breaks. test-lost-disk.sh has one.
   sed -i '/^  children:/,/spare:/d' "$desk/inventory.yml"
   expect "the variables of the reference" \
@@ -97,13 +98,11 @@ refuse_a_damaged_release() {
   expect "the changed hosts" "$(changed_hosts)" ""
 }
 
-# This needs a release from before the vault.
-refuse_a_release_without_a_vault() {
-  [[ $("$(deploy/dev/release.sh "$old")" vault attest --help) != *--ethereum* ]] || return 0
+refuse_role_keys_on_a_host() {
   offer_release "$old_files"
-  sed 's/vault: false/vault: true/' "$desk/inventory.yml" >"$desk/with-vault.yml"
-  fails_with 'which lacks `novation vault`' "${site/inventory.yml/with-vault.yml}"
-  [ ! -e "$desk/genesis.json" ] || refuse "a network was founded without the vault that its terms name"
+  sed 's/custodian: .*/key_host: gateway/' "$desk/inventory.yml" >"$desk/with-key-host.yml"
+  fails_with "needs the public key of custodian" "${site/inventory.yml/with-key-host.yml}"
+  expect "the changed hosts" "$(changed_hosts)" ""
 }
 
 found_the_network() {
@@ -129,9 +128,9 @@ make_a_first_trade() {
     python3 -c 'import json, sys
 call = max(json.load(sys.stdin)["instruments"], key=lambda row: row["expiry"])
 print(call["name"], int(float(call["markPrice"])) // 5 * 5)')
-  # The page's reader would type the custodian's password.
-  receipt=$(block first-trade | sed 's|--key custodian|& --password-file novation.password|' |
-    inside env "CALL=$call" "PRICE=$price" bash -euo pipefail)
+  # The gateway stands in for the custodian's own observer.
+  install -m 0600 "$desk/keys/custodian.key" "${machines[gateway]}/root/.local/share/novation/keys/"
+  receipt=$(block first-trade | inside env "CALL=$call" "PRICE=$price" bash -euo pipefail)
   grep -q ' 0\.1  *0  *filled  *buy' <<<"$receipt" || refuse "no trade: $receipt"
   bid=$((price - 100))
 }
@@ -156,7 +155,6 @@ find_no_secret() {
     secrets+=("$(head -n 1 "$file.password")" "$(base64 -w 0 "$file.password")" "$(base64 -w 0 "$file.key")")
     secrets+=("$(sed -n 's/^ciphertext = //p' "$file.key")")
   done
-  secrets+=("$(head -n 1 "${machines[gateway]}/root/novation.password")")
   for secret in "${secrets[@]}"; do [ ${#secret} -ge 16 ] || refuse "a secret was not found on its host"; done
   if printf '%s\n' "${secrets[@]}" | grep -rlFf - "$desk" "$log"; then refuse "a secret has left its host"; fi
 }
@@ -300,7 +298,7 @@ mistype_the_inventory
 say "five empty hosts reach a first trade on release $old"
 start_hosts
 refuse_a_damaged_release
-refuse_a_release_without_a_vault
+refuse_role_keys_on_a_host
 found_the_network
 make_a_first_trade
 say "a second run changes nothing, and no secret has left its host"

@@ -77,6 +77,7 @@ refused_with() {
 found_the_network() {
   local host
   block "ansible-inventory" >"$desk/inventory.yml"
+  name_the_roles
   ln -s "$PWD/.build/dist" "$desk/.build/dist"
   for host in "${!addresses[@]}"; do start_empty "$host"; done
   succeeds "$site"
@@ -86,7 +87,7 @@ found_the_network() {
   inside grep -q "^gateways = .*$(saved_key gateway)" /etc/novation/novation.toml
   inside systemctl is-active --quiet novation-oracle
 
-  sed -i 's/key_host: gateway/key_host: retired/' "$desk/inventory.yml"
+  sed -i 's/custodian: .*/key_host: retired/' "$desk/inventory.yml"
   succeeds "$site"
   expect "the hosts that a second run changed" "$(changed_hosts)" ""
 }

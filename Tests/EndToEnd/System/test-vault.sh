@@ -56,7 +56,7 @@ deploy_the_vault() {
   mkdir "$keys"
   PYTHONPATH=Tests/EndToEnd/Vault:Sources/SDK/Python nsenter --target "$leader" --net -- env no_proxy='*' "$python" -B \
     Tests/EndToEnd/System/deployed_vault.py "$keys" --node "/proc/$leader/root$socket" --chain "$(field $socket chainId)" \
-    --overflow-account "$(public_key custodian)" --account "$alice" --amount 500 >>"$log" 2>&1 &
+    --overflow-account "$(public_key listing)" --account "$alice" --amount 500 >>"$log" 2>&1 &
   server=$!
   containers+=("$server")
   has_settled() { [ -e "$keys/ready" ] || ! kill -0 "$server"; }

@@ -16,8 +16,10 @@ final class MainNetwork {
   /// - Parameters:
   ///   - kind: "test" for a network that needs its own market clock.
   ///   - options: further options of `genesis create`. By default nothing is listed, and prices may jump.
-  init(validators: Int, underlyings: [String], traders: [String], kind: String = "main", options: [String] = ["--no-protected"]) throws
-  {
+  init(
+    validators: Int, underlyings: [String], traders: [String], kind: String = "main",
+    options: [String] = ["--no-protected"]
+  ) throws {
     folder = try #require(TemporaryFolder())
     size = validators
     for name in ["custodian", "listing"] + traders {

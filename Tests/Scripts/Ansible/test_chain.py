@@ -50,6 +50,8 @@ class ChainTests(unittest.TestCase):
             }
         founders = [{"name": name, "key": KEYS[name], "address": address(name)} for name in NAMES[:4]]
         self.founds = True
+        self.roles_without_keys: list[str] = []
+        self.is_test = False
         self.genesis = base64.b64encode(json.dumps({"validators": founders}).encode()).decode()
 
     def reinstall(self, *names: str) -> None:
@@ -65,6 +67,8 @@ class ChainTests(unittest.TestCase):
         network = {
             "hosts": list(self.hosts),
             "founds": self.founds,
+            "roles_without_keys": self.roles_without_keys,
+            "is_test": self.is_test,
             "genesis": self.genesis,
             "genesis_file": "genesis.json",
             "keys_folder": str(self.folder),
@@ -205,6 +209,15 @@ class ChainTests(unittest.TestCase):
         self.genesis = ""
         self.expect()
         self.expect(refusal="this run lacks spare, gateway", limit=NAMES[:4])
+
+    def test_only_a_test_network_gets_its_role_keys_made_on_a_host(self) -> None:
+        self.roles_without_keys, self.genesis = ["custodian"], ""
+        # The hosts of a founded network have its genesis, even if the controller has lost it.
+        self.expect()
+        self.reinstall(*NAMES)
+        self.expect(refusal="needs the public key of custodian")
+        self.is_test = True
+        self.expect()
 
     def test_hosts_of_two_chains_are_refused_only_if_the_inventory_founds_one(self) -> None:
         self.genesis = ""

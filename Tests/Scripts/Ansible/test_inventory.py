@@ -90,12 +90,15 @@ class InventoryTests(unittest.TestCase):
         self.found.update(insurance=100000, house_capital=0)
         self.assertEqual(self.doubts(), "")
 
-    def test_a_founder_who_says_nothing_of_a_vault_is_warned(self) -> None:
+    def test_a_founder_gives_the_public_key_of_each_role_that_the_network_has(self) -> None:
+        self.found = {"name": "example"}
+        self.assertIn("the public key of custodian and of listing_authority", self.mistakes())
+        self.found["listing_authority"] = "ab" * 32
+        self.assertIn("the public key of custodian,", self.mistakes())
+        self.found["vault"] = True
         self.assertEqual(self.doubts(), "")
-        del self.found["vault"]
-        self.assertIn("founded without a vault, and can never get one", self.doubts())
-        self.save_genesis()
-        self.assertEqual(self.doubts(), "")
+        self.found.update(vault=False, custodian="CUSTODIAN_PUBLIC_KEY")
+        self.assertIn("custodian must be a public key", self.mistakes())
 
     def test_a_vault_must_be_among_the_founding_terms(self) -> None:
         self.assertIn("novation_found lacks `vault: true`", self.mistakes(**VAULT))

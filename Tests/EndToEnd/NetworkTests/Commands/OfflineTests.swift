@@ -213,7 +213,8 @@ extension NetworkTests {
       let key = run("key", "new", "house", "--unencrypted", "--json").json["publicKey"].text
       func create(_ options: String) -> Program.Result {
         let terms = ["--name", "n", "--custodian", key, "--listing-authority", key, "--force"]
-        return Program.run(["genesis", "create", folder.path("g")] + terms + options.split(separator: " ").map(String.init))
+        return Program.run(
+          ["genesis", "create", folder.path("g")] + terms + options.split(separator: " ").map(String.init))
       }
       for (options, isProtected) in [
         ("", true), ("--protected", true), ("--no-protected", false), ("--network test", false),

@@ -74,7 +74,8 @@ extension NetworkTests {
       #expect(try shell.run(proposal.replacing("/etc/novation", with: "alpha/keys")).contains("300 -> 400"))
 
       // A node keeps its genesis, and an unprotected one is called that.
-      let other = genesis.replacing("genesis.json", with: "other.json").replacing("--name", with: "--no-protected --name")
+      let other = genesis.replacing("genesis.json", with: "other.json").replacing(
+        "--name", with: "--no-protected --name")
       for command in [other, "novation genesis check other.json", "novation genesis show other.json"] {
         #expect(try shell.run(command).contains("warning: this genesis is unprotected"))
       }

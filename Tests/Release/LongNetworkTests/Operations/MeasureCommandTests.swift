@@ -31,7 +31,8 @@ extension NetworkTests {
       #expect(devnet.states(of: "BTC").isSuperset(of: ["halted", "open"]))
       devnet.refuses("instrument halt BTC ETH --key authority", "one underlying")
       devnet.refuses("instrument halt DOGE --key authority", "DOGE")
-      devnet.refuses("risk halt BTC --trust-price --reason x --key bob", version == "3" ? "version 4" : "Sign as the risk manager")
+      devnet.refuses(
+        "risk halt BTC --trust-price --reason x --key bob", version == "3" ? "version 4" : "Sign as the risk manager")
       if version == "3" { devnet.refuses("risk halt BTC --doubt-price --reason x --key bob", "version 6") }
     }
 

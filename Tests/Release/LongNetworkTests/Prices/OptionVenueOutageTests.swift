@@ -43,7 +43,9 @@ extension NetworkTests {
       try expectSources(feeders)
 
       setOptionVenues(to: "down")
-      try wait(for: "the feeders to leave the surface to the engine", feeders) { surface["carriedExpiries"].integer == 1 }
+      try wait(for: "the feeders to leave the surface to the engine", feeders) {
+        surface["carriedExpiries"].integer == 1
+      }
       feeders = []
       try network.restart()
       feeders = try startFeeders()

@@ -117,7 +117,9 @@ import Wire
     #expect(throws: GenesisError.self) { try file.genesis() }
   }
 
-  @Test(arguments: ["main", "test"]) func aRealNetworksShardHasPriceLimitsEvenIfItsAnchorBeganWithout(network: String) throws {
+  @Test(arguments: ["main", "test"]) func aRealNetworksShardHasPriceLimitsEvenIfItsAnchorBeganWithout(network: String)
+    throws
+  {
     var anchor = try made()
     try anchor.add(validator(3, port: 1))
     anchor.network = network

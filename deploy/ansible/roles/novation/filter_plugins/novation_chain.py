@@ -124,7 +124,7 @@ class Comparison:
         self._compare_keys()
         is_founding = self._network["founds"] and not any(node.has_genesis for node in self._nodes)
         if is_founding and not self._network["genesis"]:
-            self.refusals += self._absent_founders()
+            self.refusals += [*self._absent_founders(), *self._role_keys_on_a_host()]
             return
         if is_founding and (found := list(self._earlier_network())):
             # Every host would also be told that it has lost its key.
@@ -166,6 +166,15 @@ class Comparison:
     def _absent_founders(self) -> Iterator[str]:
         if absent := self._absent_hosts():
             yield f"Founding a network needs every host of the inventory, and this run lacks {', '.join(absent)}."
+
+    def _role_keys_on_a_host(self) -> Iterator[str]:
+        """Only the hosts can tell that the network is new. The inventory of a founded one may keep its `key_host`."""
+        if self._network["roles_without_keys"] and not self._network["is_test"]:
+            yield (
+                f"novation_found needs the public key of {' and of '.join(self._network['roles_without_keys'])}. "
+                "A key_host would keep each key beside its password, so it serves only with `network: test`. "
+                "Make the keys on a machine of their own, with `novation key new custodian listing`."
+            )
 
     def _earlier_network(self) -> Iterator[str]:
         keys = {node.key for node in self._nodes}

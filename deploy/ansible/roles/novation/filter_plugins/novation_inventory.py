@@ -103,6 +103,12 @@ def mistakes_in_settings(name: str, sections: Mapping[str, Any]) -> Iterator[str
                 yield f"{name}.{section}.{key} must be a string, a number, true, false or a list."
 
 
+def roles_without_keys(terms: Mapping[str, Any]) -> list[str]:
+    """The roles of a new network whose public keys the terms lack. One with a vault has no custodian."""
+    roles = ["listing_authority"] if terms.get("vault") else ["custodian", "listing_authority"]
+    return [role for role in roles if role not in terms]
+
+
 def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str]], octals: Octals) -> Iterator[str]:
     yield from mistakes_of_form(terms, FOUNDING_TERMS, "novation_found.")
     # A genesis cannot be corrected later.
@@ -111,12 +117,11 @@ def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str
         yield "novation_found needs a name."
     if not set(groups.get(VALIDATORS, [])) - set(groups.get(STANDBYS, [])):
         yield f"novation_found needs hosts in the group {VALIDATORS} that are no standbys."
-    authorities = [term for term in ("custodian", "listing_authority") if term in terms]
-    for term in authorities:
-        if not KEY.fullmatch(str(terms[term])):
+    for term in ("custodian", "listing_authority"):
+        if term in terms and not KEY.fullmatch(str(terms[term])):
             yield f"novation_found.{term} must be a public key of 64 hexadecimal digits."
-    if "key_host" not in terms and len(authorities) < 2:
-        yield "novation_found needs the public keys custodian and listing_authority, or a key_host that makes them."
+    if "key_host" not in terms and (roles := roles_without_keys(terms)):
+        yield f"novation_found needs the public key of {' and of '.join(roles)}, as `novation key new` prints it."
     if "key_host" in terms and terms["key_host"] not in nodes(groups):
         yield (
             f"novation_found.key_host is {terms['key_host']}, which is no validator or observer of the inventory. "
@@ -172,13 +177,6 @@ def mistakes_in_vault(values: Mapping[str, Any], genesis: Path, is_validator: bo
 
 
 def doubts_about_vault(terms: Mapping[str, Any], genesis: Path) -> Iterator[str]:
-    if not terms:
-        return
-    if not genesis.exists() and "vault" not in terms:
-        yield (
-            "This network is founded without a vault, and can never get one. "
-            "To decide that yourself, put `vault: true` or `vault: false` into novation_found."
-        )
     if terms.get("vault") and has_sources(genesis) is False:
         yield f"novation_found.vault comes too late: {genesis} has no custody source, and its network never gets one."
 
@@ -290,4 +288,9 @@ def doubts(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], sources
 
 class FilterModule:
     def filters(self) -> dict[str, Any]:
-        return {"novation_mistakes": mistakes, "novation_doubts": doubts, "novation_has_sources": has_sources}
+        return {
+            "novation_mistakes": mistakes,
+            "novation_doubts": doubts,
+            "novation_has_sources": has_sources,
+            "novation_roles_without_keys": roles_without_keys,
+        }

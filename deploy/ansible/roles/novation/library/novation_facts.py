@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.novation_host import EXECUTABLE, FILE_OF_UNIT, NODE, SETTINGS, Host
+from ansible.module_utils.novation_host import EXECUTABLE, FEEDER, FILE_OF_UNIT, NODE, SETTINGS, Host
 
 
 def has_package(host: Host, name: str) -> bool:
@@ -40,6 +40,15 @@ def listener() -> str:
     section = r"(?m)^\s*\[network\].*\n(?:(?!\s*\[).*\n)*?"
     found = re.search(section + r"""\s*listen\s*=\s*["'](.*?)["']""", path.read_text(errors="replace"))
     return found[1] if found else "0.0.0.0:7470"
+
+
+def venue_keys() -> list[str] | None:
+    """The keys in the section [venues] of the feeder's configuration, or None without that file."""
+    path = SETTINGS / FILE_OF_UNIT[FEEDER]
+    if not path.exists():
+        return None
+    section = re.search(r"(?ms)^\s*\[venues\](.*?)(?=^\s*\[|\Z)", path.read_text(errors="replace"))
+    return re.findall(r"(?m)^\s*(\w+)\s*=", section[1]) if section else []
 
 
 def view(host: Host) -> dict[str, Any]:
@@ -82,7 +91,6 @@ def main() -> None:
     is_debian = Path("/etc/debian_version").exists()
     module.exit_json(
         version=version,
-        supports_vault=bool(version) and host.supports_vault(),
         is_new=not version or (is_half_installed and not was_set_up),
         is_half_installed=is_half_installed,
         # A host keeps the format that it was installed from.
@@ -94,6 +102,7 @@ def main() -> None:
         has_genesis=genesis.exists(),
         chain=chain,
         listen=listener(),
+        venue_keys=venue_keys(),
         view=view(host) if chain else {},
     )
 

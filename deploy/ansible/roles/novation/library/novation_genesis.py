@@ -1,6 +1,6 @@
 """Returns, in base64, the genesis that this host has, or else a new one with these `terms` and `validators`.
 
-The custodian's and the listing authority's keys are made on this host unless the terms give their public keys.
+For a test network, the custodian's and the listing authority's keys are made on this host if the terms lack them.
 `remarks` are the lines in which Novation names what a new genesis settles for good.
 """
 
@@ -29,10 +29,9 @@ def public_key(host: Host, name: str) -> str:
 
 
 def options_of(host: Host, terms: dict[str, Any], validators: list[str]) -> list[str]:
-    options = [
-        f"--custodian={terms.get('custodian') or public_key(host, 'custodian')}",
-        f"--listing-authority={terms.get('listing_authority') or public_key(host, 'listing')}",
-    ]
+    options = [f"--listing-authority={terms.get('listing_authority') or public_key(host, 'listing')}"]
+    if "custodian" in terms or not terms.get("vault", False):
+        options.append(f"--custodian={terms.get('custodian') or public_key(host, 'custodian')}")
     for term in ("name", "network", "insurance", "house_capital"):
         if term in terms:
             options.append(f"--{term.replace('_', '-')}={terms[term]}")

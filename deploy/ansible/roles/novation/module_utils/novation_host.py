@@ -61,10 +61,6 @@ class Host:
         is_done, text = self.run(EXECUTABLE, "--version") if os.path.exists(EXECUTABLE) else (False, "")
         return text if is_done else ""
 
-    def supports_vault(self) -> bool:
-        """An earlier release answers an unknown command's --help with its general help, and without an error."""
-        return "--ethereum" in self.run(EXECUTABLE, "vault", "attest", "--help")[1]
-
     def chain_of(self, genesis: bytes) -> str:
         """The chain ID of the genesis with this content."""
         with tempfile.NamedTemporaryFile(suffix="-genesis.json") as file:

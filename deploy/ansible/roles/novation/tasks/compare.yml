@@ -23,6 +23,8 @@
     _novation_network:
       hosts: "{{ groups.novation_validators | default([]) + groups.novation_observers | default([]) }}"
       founds: "{{ novation_found | length > 0 }}"
+      roles_without_keys: "{{ novation_found | novation_roles_without_keys }}"
+      is_test: "{{ novation_found.network | default('main') == 'test' }}"
       genesis: "{{ _novation_genesis }}"
       genesis_file: "{{ _novation_genesis_file }}"
       keys_folder: "{{ _novation_keys_folder }}"

@@ -11,17 +11,10 @@
   ansible.builtin.include_tasks: install.yml
   when: _novation_host.is_new
 
-# Only Novation can tell the chain of a genesis, and whether its release supports a vault.
-- name: Look again at a new host that has its files from a backup, or that needs a vault
+# Only Novation can tell the chain of a genesis.
+- name: Look again at a new host that has its files from a backup
   ansible.builtin.include_tasks: look.yml
-  when: _novation_host.is_new and (_novation_host.has_genesis or _novation_needs_vault)
-
-- name: Refuse a release that does not support a vault
-  ansible.builtin.fail:
-    msg: >-
-      {{ inventory_hostname }} has release {{ _novation_host.version }}, which lacks `novation vault`.
-      Install a newer one with upgrade.yml, and run this playbook again.
-  when: _novation_needs_vault and not _novation_host.is_new and not _novation_host.supports_vault
+  when: _novation_host.is_new and _novation_host.has_genesis
 
 # A dry run cannot go on without the executable and the key.
 - name: Set the node up

@@ -14,8 +14,6 @@ _novation_keys_folder: "{{ inventory_dir }}/public-keys"
 
 _novation_has_feeder: "{{ _novation_role == 'validator' and novation_feeder | bool }}"
 _novation_has_attester: "{{ _novation_role == 'validator' and novation_vault != '' }}"
-_novation_founds_vault: "{{ novation_found.vault | default(false) and _novation_genesis_file is not exists }}"
-_novation_needs_vault: "{{ _novation_has_attester or _novation_founds_vault }}"
 _novation_units:
   novation.service: true
   novation-oracle.service: "{{ _novation_has_feeder }}"
@@ -32,4 +30,5 @@ _novation_base_settings:
     gateways: "{{ novation_gateways | map('novation_public_key', _novation_keys_folder) | list }}"
 _novation_given_settings: "{{ novation_settings | combine(novation_host_settings, recursive=true) }}"
 _novation_node_text: "{{ _novation_base_settings | combine(_novation_given_settings, recursive=true) | novation_toml }}"
-_novation_feeder_text: "{{ novation_feeder_settings | novation_toml if _novation_has_feeder else '' }}"
+_novation_feeder_settings: "{{ novation_feeder_settings | novation_with_venues(_novation_host.venue_keys) }}"
+_novation_feeder_text: "{{ _novation_feeder_settings | novation_toml if _novation_has_feeder else '' }}"
