@@ -3535,6 +3535,7 @@ components:
           $ref: "#/components/schemas/Decimal"
         destination:
           $ref: "#/components/schemas/Hex"
+          description: "UTF-8 text, or 128 bytes that begin with ff and are encrypted to the custodian (CUSTODY-12)."
         source:
           type: integer
           description: "Index into the sources of the genesis."
