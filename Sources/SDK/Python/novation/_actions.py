@@ -136,8 +136,6 @@ class Place(Action):
     display: Amount | None = None
     # The price that `market` was given.
     _around: Amount | None = field(default=None, repr=False, compare=False)
-    # Whether a library has taken that price from the book, so that the caller has not seen it.
-    _is_blind: bool = field(default=False, repr=False, compare=False)
 
     @classmethod
     def market(
@@ -153,8 +151,8 @@ class Place(Action):
     ) -> Self:
         """An `ioc` order. Its limit is the first tick that reaches `around`, and up to `slippage` more.
 
-        `slippage` is a fraction or a percentage: "0.01" or "1%". It does not help if `around` is itself absurd. If that
-        is far from the mark, a `strict` trader refuses it, unless the book shows such a price or it is `reduce_only`.
+        `slippage` is a fraction or a percentage: "0.01" or "1%". It does not help if `around` is itself absurd, so
+        the trader refuses the order if it would trade far from the mark.
         """
         if not isinstance(contract, Instrument):
             raise InvalidInput("a market order needs the tick: give client.instrument(name) in place of the name")

@@ -9,13 +9,11 @@ from ._rfq import FirmQuote, Negotiate
 from ._triggers import OneCancelsOther, OneTriggersOther, Trigger
 from ._wire import CONTRACTS, DOLLARS, Amount, to_units
 
-# immediate: it trades at the prices of others, or not at all.
-# market: likewise, and the price is the one that `Place.market` was given.
-# blind: a market order around the best price, which its sender has not seen.
-# resting: it first takes up to `taking` from the book, and then waits there for anybody to take it.
-# auction: it trades at an auction's price, so an extreme limit is a market order.
-# firm: a firm quote, which binds its maker at exactly this price.
-Use = Literal["immediate", "market", "blind", "resting", "auction", "firm"]
+# immediate: it takes up to `taking` from the book, and the rest is cancelled.
+# resting: it takes up to `taking` from the book, and then waits there for anybody to take it.
+# triggered: it becomes an order later.
+# binding: it binds its signer at exactly this price, as a firm quote does.
+Use = Literal["immediate", "resting", "triggered", "binding"]
 
 
 class Limit(NamedTuple):
@@ -27,19 +25,27 @@ class Limit(NamedTuple):
     use: Use
     taking: int = 0
     is_reduce_only: bool = False
-    is_triggered: bool = False
-    # The mark at which it is triggered, if that is known.
+    # The price of a market order comes from the book, and its sender need not have seen it.
+    is_market: bool = False
+    # About the contract's mark when it is triggered, if that is known.
     level: int | None = None
 
     @property
     def instrument(self) -> str | None:
         return next(iter(self.legs)) if len(self.legs) == 1 else None
 
+    @property
+    def is_excusable(self) -> bool:
+        """Whether the book's prices can excuse a far limit.
 
-def use_of(order: Place) -> Use:
-    if order.time_in_force in ("ioc", "fok"):
-        return "immediate"
-    return "auction" if order.time_in_force == "auctionOnly" else "resting"
+        They cannot for an order that may both rest and open a position: a far limit there is as likely a swapped side
+        as a way to trade at once.
+        """
+        return self.use == "immediate" or (self.use == "resting" and self.is_reduce_only and self.taking > 0)
+
+
+def volatility_orders_in(actions: Iterable[Action]) -> list[tuple[Place, Volatility]]:
+    return [(each, each.price) for each in actions if isinstance(each, Place) and isinstance(each.price, Volatility)]
 
 
 def orders_in(actions: Iterable[Action]) -> Iterator[Place]:
@@ -59,17 +65,16 @@ def limits_in(action: Action) -> Iterator[Limit]:
     """For an action that has been encoded. An amendment has none, because it does not name its instrument or side."""
     match action:
         case Place(price=price) if not isinstance(price, Volatility):
-            taking = 0 if action.post_only else to_units(action.quantity, CONTRACTS, "quantity")
-            legs = {canonical(action.instrument): 1}
-            limit = Limit(legs, action.side, _price(price), use_of(action), taking, action.reduce_only)
-            if action._around is not None and limit.use == "immediate":
-                yield limit._replace(price=_price(action._around), use="blind" if action._is_blind else "market")
-            yield limit
+            is_passive = action.post_only or action.time_in_force == "auctionOnly"
+            taking = 0 if is_passive else to_units(action.quantity, CONTRACTS, "quantity")
+            use: Use = "immediate" if action.time_in_force in ("ioc", "fok") else "resting"
+            legs, is_market = {canonical(action.instrument): 1}, action._around is not None
+            yield Limit(legs, action.side, _price(price), use, taking, bool(action.reduce_only), is_market)
         case Trigger():
-            level = _price(action.level) if action.source == "mark" else None
+            is_option = canonical(action.order.instrument).endswith(("-C", "-P"))
+            level = None if action.source == "index" and is_option else _price(action.level)
             for limit in limits_in(action.order):
-                if limit.use not in ("market", "blind"):
-                    yield limit._replace(is_triggered=True, level=level)
+                yield limit._replace(use="triggered", level=level)
         case OneCancelsOther():
             yield from limits_in(action.first)
             yield from limits_in(action.second)
@@ -83,13 +88,12 @@ def limits_in(action: Action) -> Iterator[Limit]:
                     if terms is not None and to_units(terms[1], CONTRACTS, "quantity") > 0:
                         yield Limit(legs, side, _price(terms[0]), "resting")
         case Negotiate():
-            for use in action.quotes:
-                firm = use if isinstance(use, FirmQuote) else use[0]
-                yield Limit(firm.legs, "buy" if firm.side == "sell" else "sell", _price(firm.price), "immediate")
+            for firm, _ in action._uses():
+                yield Limit(firm.legs, "buy" if firm.side == "sell" else "sell", _price(firm.price), "binding")
 
 
 def limit_of_maker(quote: FirmQuote) -> Limit:
-    return Limit(quote.legs, quote.side, _price(quote.price), "firm")
+    return Limit(quote.legs, quote.side, _price(quote.price), "binding")
 
 
 def _price(amount: Amount) -> int:

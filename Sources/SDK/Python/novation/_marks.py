@@ -5,27 +5,28 @@ Prices are millionths of a dollar. A node's malformed value counts as missing, a
 
 import math
 import time
-from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Awaitable, Callable, Collection, Iterable
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, NamedTuple, Self
 
+from ._actions import Amend
 from ._errors import InvalidInput
 from ._model import Document
 from ._process import cached_property
 from ._wire import CONTRACTS, DOLLARS, to_units
 
-# Reads a path with parameters, and gives None if no node answers at once.
-Glance = Callable[[str, dict[str, str]], Awaitable[Document | None]]
+# Reads a path with parameters, or raises `ReadError`.
+Read = Callable[[str, dict[str, str]], Awaitable[Document]]
 
-MEMORY_SECONDS: int = 60
+# How many levels of a book are read on each side.
+LEVELS_MAX: int = 100
 # A price this many times the mark, or this small a part of it, has probably gained or lost a digit.
 _SLIP_FACTOR: int = 5
+# Such a price counts as far at this part of the usual tolerance, so that cheap options and spreads are guarded too.
+_SLIP_TOLERANCE_DIVISOR: int = 10
 # Nothing reports the end of an order to the memory, so it starts again when it is full.
 _ORDERS_MAX: int = 50_000
-# For this long, a read that has failed is not made again.
-_PAUSE_SECONDS: int = 10
-_SLOW_SECONDS: int = 1
 
 
 def units(text: Any, places: int = DOLLARS) -> int | None:
@@ -45,24 +46,26 @@ class MarkedPrices(NamedTuple):
 
     mark: int
     tolerance: int
+    slip_tolerance: int
 
     @classmethod
     def of_legs(cls, legs: Iterable[tuple[int, "MarkedPrices | None"]]) -> Self | None:
-        mark = tolerance = 0
+        mark = tolerance = slip_tolerance = 0
         for ratio, prices in legs:
             if prices is None:
                 return None
             mark += ratio * prices.mark
             tolerance += abs(ratio) * prices.tolerance
-        return cls(mark, tolerance)
+            slip_tolerance += abs(ratio) * prices.slip_tolerance
+        return cls(mark, tolerance, slip_tolerance)
 
     def is_far(self, price: int, side: str) -> bool:
         """Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing."""
-        return (price - self.mark if side == "buy" else self.mark - price) > self.tolerance
+        return self._loss(price, side) > self.tolerance or self.is_slip(price, side)
 
     def is_slip(self, price: int, side: str) -> bool:
-        """Whether a far price is also off by a factor of five or has the wrong sign."""
-        if not self.is_far(price, side):
+        """Whether a price is so far that it is off by a factor of five or has the wrong sign."""
+        if self._loss(price, side) <= self.slip_tolerance:
             return False
         # To buy a combo with a negative mark is to sell its opposite.
         size = -price if self.mark < 0 else price
@@ -70,12 +73,19 @@ class MarkedPrices(NamedTuple):
             return size >= _SLIP_FACTOR * abs(self.mark)
         return size * _SLIP_FACTOR <= abs(self.mark)
 
+    def _loss(self, price: int, side: str) -> int:
+        return price - self.mark if side == "buy" else self.mark - price
+
 
 class Listing:
     """A contract's or a combo's document. Most of a list is never used, so values are converted on demand."""
 
-    def __init__(self, document: Document) -> None:
+    def __init__(self, document: Document, book: Document | None = None) -> None:
         self._document: Document = document
+        self._book: Document | None = book
+
+    def with_book(self, book: Document) -> "Listing":
+        return Listing(self._document, book)
 
     @cached_property
     def index(self) -> int | None:
@@ -90,8 +100,9 @@ class Listing:
         """Of a contract. The tolerance is half the mark, but from 0.2 % to 5 % of the index, and at least two ticks."""
         if (mark := units(self._document.get("markPrice"))) is None:
             return None
-        index = self.index or 0
-        return MarkedPrices(mark, max(min(max(mark // 2, index // 500), index // 20), 2 * (self.tick or 0)))
+        index, least = self.index or 0, 2 * (self.tick or 0)
+        tolerance = max(min(max(mark // 2, index // 500), index // 20), least)
+        return MarkedPrices(mark, tolerance, max(tolerance // _SLIP_TOLERANCE_DIVISOR, least))
 
     @cached_property
     def legs(self) -> dict[str, int]:
@@ -103,6 +114,16 @@ class Listing:
         offers = [price for key in keys if (price := units(self._document.get(key))) is not None]
         return (min if side == "buy" else max)(offers, default=None)
 
+    def levels_for(self, side: str) -> list[tuple[int, int]] | None:
+        """The prices and quantities that an order of this side can trade with. None unless the book has been read."""
+        if self._book is None:
+            return None
+        return [
+            (price, units(level.get("quantity"), CONTRACTS) or 0)
+            for level in rows(self._book, "asks" if side == "buy" else "bids")
+            if (price := units(level.get("price"))) is not None
+        ]
+
 
 @dataclass(frozen=True)
 class OpenOrder:
@@ -111,6 +132,7 @@ class OpenOrder:
     price: int
     remaining: int
     is_reduce_only: bool
+    seen_at: float = field(default_factory=time.monotonic)
 
 
 def is_combo(name: str) -> bool:
@@ -126,27 +148,9 @@ class MarketMemory:
     def __init__(self) -> None:
         self._listings: dict[str, dict[str, tuple[Listing | None, float]]] = {"instruments": {}, "combos": {}}
         self._volatilities: dict[tuple[str, datetime], tuple[int, int]] = {}
+        # By the name of a whole list, or by the account whose orders were read.
         self._read_at: dict[str, float] = {}
         self._orders: dict[tuple[str, str, str], OpenOrder] = {}
-        self._paused_until: dict[str, float] = {}
-        self._silent_until: float = -math.inf
-
-    def pausing(self, glance: Glance) -> Glance:
-        """`glance`, but it leaves out a path that has just failed, and every path if the failure kept it waiting."""
-
-        async def read(path: str, query: dict[str, str]) -> Document | None:
-            start = time.monotonic()
-            if start < max(self._silent_until, self._paused_until.get(path, -math.inf)):
-                return None
-            if (document := await glance(path, query)) is None:
-                now = time.monotonic()
-                paused = {other: end for other, end in self._paused_until.items() if end > now}
-                self._paused_until = {**paused, path: now + _PAUSE_SECONDS}
-                if now - start > _SLOW_SECONDS:
-                    self._silent_until = now + _PAUSE_SECONDS
-            return document
-
-        return read
 
     def listing(self, name: str) -> Listing | None:
         return self._row(name)[0]
@@ -156,9 +160,8 @@ class MarketMemory:
         listing, read_at = self._row(name)
         return min([read_at, *(self._row(leg)[1] for leg in (listing.legs if listing else ()))])
 
-    @property
-    def volatilities_read_at(self) -> float:
-        return self._read_at.get("oracle", -math.inf)
+    def is_recent(self, whole: str, oldest: float) -> bool:
+        return self._read_at.get(whole, -math.inf) >= oldest
 
     def prices(self, name: str) -> MarkedPrices | None:
         if (listing := self.listing(name)) is None:
@@ -173,13 +176,14 @@ class MarketMemory:
         """The lowest and the highest that the oracle has for an expiry."""
         return self._volatilities.get((underlying, expiry))
 
-    def order(self, account: str, order: int | None, client_id: int | None) -> OpenOrder | None:
-        return self._orders.get((account, "clientId", str(client_id)) if order is None else (account, "id", str(order)))
+    def order(self, account: str, amendment: Amend) -> OpenOrder | None:
+        key, number = ("clientId", amendment.client_id) if amendment.order is None else ("id", amendment.order)
+        return self._orders.get((account, key, str(number)))
 
     def note_orders(self, account: str, document: Document | None, *, may_be_reduce_only: bool = False) -> None:
         """Takes the `orders` of a receipt or of an account. A receipt has no flags, so the caller supplies one."""
         if len(self._orders) > _ORDERS_MAX:
-            self._orders = {}
+            self._orders, self._read_at = {}, {}
         for row in rows(document, "orders"):
             # The receipt of an amendment does not give the side.
             earlier = self._orders.get((account, "id", str(row.get("id"))))
@@ -192,29 +196,42 @@ class MarketMemory:
                     if row.get(key) is not None:
                         self._orders[account, key, str(row[key])] = order
 
-    async def read_marks(self, glance: Glance, names: Collection[str], oldest: float) -> None:
+    async def read_orders(self, read: Read, account: str, oldest: float) -> None:
+        if not self.is_recent(account, oldest):
+            self.note_orders(account, await read(f"/v1/accounts/{account}", {}))
+            self._read_at[account] = time.monotonic()
+
+    async def read_marks(self, read: Read, names: Collection[str], oldest: float) -> None:
         """Reads those that are older than `oldest`, with one request for the contracts and one for the combos."""
-        combos = [name for name in names if is_combo(name)]
-        if self._unknown("combos", combos, oldest):
-            await self._read_list(glance, "combos", combos)
+        if combos := [name for name in names if is_combo(name)]:
+            await self.read_list(read, "combos", oldest)
         legs = (leg for name in combos if (listing := self.listing(name)) for leg in listing.legs)
-        contracts = [name for name in {*names, *legs} if not is_combo(name)]
-        match self._unknown("instruments", contracts, oldest):
+        match [name for name in {*names, *legs} if not is_combo(name) and self._row(name)[1] < oldest]:
             case [name]:
-                found = (await glance(f"/v1/instruments/{name}", {}) or {}).get("instrument")
-                if isinstance(found, dict):
-                    self._listings["instruments"][name] = (Listing(found), time.monotonic())
+                found = (await read(f"/v1/instruments/{name}", {})).get("instrument")
+                listing = Listing(found) if isinstance(found, dict) else None
+                self._listings["instruments"][name] = (listing, time.monotonic())
             case [_, *_]:
-                await self._read_list(glance, "instruments", contracts)
+                await self.read_list(read, "instruments", oldest)
 
-    async def read_all(self, glance: Glance, kind: str, oldest: float) -> None:
-        """Reads all `instruments` or `combos`, which does not tell the node which of them are meant."""
-        if not self._is_recent(kind, oldest):
-            await self._read_list(glance, kind, ())
-
-    async def read_volatilities(self, glance: Glance, oldest: float) -> None:
-        if self._is_recent("oracle", oldest) or (oracle := await glance("/v1/oracle", {})) is None:
+    async def read_list(self, read: Read, kind: str, oldest: float) -> None:
+        """Reads all `instruments` or `combos`. The list is replaced, which also forgets expired contracts."""
+        if self.is_recent(kind, oldest):
             return
+        documents, now = rows(await read(f"/v1/{kind}", {}), kind), time.monotonic()
+        self._listings[kind] = {str(row.get("name")): (Listing(row), now) for row in documents}
+        self._read_at[kind] = now
+
+    async def read_book(self, read: Read, name: str) -> None:
+        book = await read(f"/v1/books/{name}", {"depth": str(LEVELS_MAX)})
+        listing, read_at = self._row(name)
+        if listing:
+            self._listings["instruments"][name] = (listing.with_book(book), read_at)
+
+    async def read_volatilities(self, read: Read, oldest: float) -> None:
+        if self.is_recent("oracle", oldest):
+            return
+        oracle = await read("/v1/oracle", {})
         found: dict[tuple[str, datetime], tuple[int, int]] = {}
         for underlying in rows(oracle, "underlyings"):
             for expiry in rows(underlying, "expiries"):
@@ -227,21 +244,6 @@ class MarketMemory:
         self._read_at["oracle"] = time.monotonic()
 
     def _row(self, name: str) -> tuple[Listing | None, float]:
-        return self._listings["combos" if is_combo(name) else "instruments"].get(name, (None, -math.inf))
-
-    def _is_recent(self, kind: str, oldest: float) -> bool:
-        return self._read_at.get(kind, -math.inf) >= oldest
-
-    def _unknown(self, kind: str, names: Sequence[str], oldest: float) -> list[str]:
-        known = self._listings[kind]
-        return [name for name in names if name not in known or known[name][1] < oldest]
-
-    async def _read_list(self, glance: Glance, kind: str, wanted: Sequence[str]) -> None:
-        """Replaces the list, which also forgets expired contracts. Those of `wanted` that it lacks are not listed."""
-        if (document := await glance(f"/v1/{kind}", {})) is None:
-            return
-        now = time.monotonic()
-        listings: dict[str, tuple[Listing | None, float]] = dict.fromkeys(wanted, (None, now))
-        listings.update((str(row.get("name")), (Listing(row), now)) for row in rows(document, kind))
-        self._listings[kind] = listings
-        self._read_at[kind] = now
+        """A name that a whole list lacks was not listed at the time of that list."""
+        kind = "combos" if is_combo(name) else "instruments"
+        return self._listings[kind].get(name, (None, self._read_at.get(kind, -math.inf)))

@@ -52,8 +52,8 @@ class Trading:
         self._client: Queries = client
         self._key: Key = key
         self.account: str = key.public if account is None else account_bytes(account, "account").hex()
-        # Whether a price that looks mistyped raises `InvalidInput`. Otherwise it is sent with a warning.
-        self.strict: bool = False
+        # Whether what looks like a mistake raises `InvalidInput`. False skips those checks.
+        self.strict: bool = True
 
     @operation
     async def submit(
@@ -76,8 +76,7 @@ class Trading:
         client_id: for three minutes, at most one of the account's transactions with this ID executes. The
             prices of a repetition are not checked again, so that it gets the first receipt.
         lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
-        allow_far_price: skips the comparison with the marks. That warns of a mistyped price, or raises
-            `InvalidInput` if the trader is `strict`.
+        allow_far_price: sends a price that is far from the mark, which otherwise raises `InvalidInput`.
         """
         if sealed:
             require_stated_exits(actions, "a sealed order must not read the account")
@@ -88,8 +87,7 @@ class Trading:
         await self._look_for_new_sources(actions)
         check_destinations(actions, self._client._pool.sources)
         if self._needs_check(client_id, allow_far_price):
-            guard = self._guard(client_id)
-            await (guard.check_sealed(actions) if sealed else guard.check(actions))
+            await self._guard(client_id).check(actions, sealed=sealed)
         if sealed:
             # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
             client_id = secrets.randbits(53) if client_id is None else client_id
@@ -107,12 +105,11 @@ class Trading:
 
     @operation
     async def read_marks(self) -> None:
-        """Reads all marks, unless they are from the last second.
+        """Reads all marks, and the account's orders.
 
-        `sign` and `firm_quote` read none. If the trader is `strict`, they refuse a price on marks of the last
-        second. Otherwise they warn.
+        The `sign` and `firm_quote` of an `AsyncTrader` cannot read, so they need marks of the last two minutes.
         """
-        await self._guard().read_fresh_marks()
+        await self._guard().read_all_marks()
 
     def sign(
         self,
@@ -143,7 +140,10 @@ class Trading:
                 run_blocking(self._look_for_new_sources(actions))
         check_destinations(actions, self._client._pool.sources)
         if self._needs_check(client_id, allow_far_price):
-            self._guard(client_id).check_from_memory(actions)
+            if is_blocking:
+                run_blocking(self._guard(client_id).check(actions))
+            else:
+                self._guard(client_id).check_from_memory(actions)
         return self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime).sign(encoded)
 
     @operation
@@ -196,8 +196,11 @@ class Trading:
         """
         header, ratios = self._header(False, None, lifetime), {legs: 1} if isinstance(legs, str) else legs
         quote = sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
-        if not allow_far_price:
-            self._guard().check_quote_from_memory(quote)
+        if self._needs_check(None, allow_far_price):
+            if isinstance(self, Blocking):
+                run_blocking(self._guard().check_quote(quote))
+            else:
+                self._guard().check_quote_from_memory(quote)
         return quote
 
     @operation
@@ -207,11 +210,10 @@ class Trading:
 
     def _needs_check(self, client_id: int | None, allow_far_price: bool) -> bool:
         """The first attempt of a repetition may have executed and emptied the book, and the caller must learn that."""
-        return not allow_far_price and not self._client._signed_ids.has(self.account, client_id)
+        return self.strict and not allow_far_price and not self._client._signed_ids.has(self.account, client_id)
 
     def _guard(self, client_id: int | None = None) -> PriceGuard:
-        client = self._client
-        return PriceGuard(client._market, client._glance, client._names, self.account, client_id, is_strict=self.strict)
+        return PriceGuard(self._client, self.account, client_id)
 
     async def _with_present_prices(self, actions: Sequence[Action], *, sealed: bool) -> list[Action]:
         """Completes amendments that change only a quantity. With a group key, the price is a proven one."""
@@ -320,7 +322,7 @@ class Trader(Trading, Blocking):
     """Acts for the key's main account, or for `account`: a sub-account, or an account that has delegated to the key.
 
     It keeps no state, so threads and programs can trade for one account without coordination.
-    Set `strict = True` to have it refuse a price that looks mistyped, which it otherwise sends with a warning.
+    It refuses a price that looks mistyped.
     """
 
     def __init__(self, client: Client, key: Key, account: str | None = None) -> None:

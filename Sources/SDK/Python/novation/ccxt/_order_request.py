@@ -80,7 +80,6 @@ class OrderRequest:
             order = Stop.market(contract, self._side, amount, level, source=source, slippage=slippage).order
         else:
             order = Place.market(contract, self._side, amount, self._reference_price(contract), slippage=slippage)
-            order = replace(order, _is_blind=self._price is None)
         is_post_only = self._time_in_force == "PO"
         order = replace(
             order,

@@ -13,7 +13,7 @@ from typing import Any, cast
 from .._actions import Action, Amend, Cancel, Lease
 from .._calls import finished, operation
 from .._documents import Document, OrderResult, Receipt
-from .._errors import InvalidInput, NovationError, ReadError, malformed_as
+from .._errors import InvalidInput, NotSent, NovationError, ReadError, malformed_as
 from .._exit_defaults import with_exit_defaults
 from .._instrument import Instrument
 from .._marks import is_combo
@@ -333,9 +333,14 @@ async def submit(
             trader.submit(*actions, best_effort=best_effort, lifetime=LIFETIME_SECONDS, allow_far_price=allow_far_price)
         )
     except InvalidInput as error:
-        # The guard's advice names the client's arguments.
-        advice = str(error).replace("allow_far_price=True", "the parameter allowFarPrice")
-        raise InvalidInput(advice.replace('time_in_force="ioc"', "the timeInForce IOC")) from None
+        raise InvalidInput(_with_own_override(error)) from None
+    except NotSent as error:
+        raise NotSent(_with_own_override(error), error.code) from None
+
+
+def _with_own_override(error: NovationError) -> str:
+    """The guard's advice names the client's argument."""
+    return str(error).replace("allow_far_price=True", "the parameter allowFarPrice")
 
 
 @contextmanager

@@ -1,0 +1,175 @@
+"""Decides which prices are refused, from what a client remembers of the market. It reads nothing.
+
+A price that is far from the mark is refused. The book can excuse two kinds of order. One that cannot rest counts at the
+worst price that it would get. A reduce-only order may also trade far from the mark at a price that the book shows, so
+that a trader can get out in a crash. Times are monotonic ones.
+"""
+
+import math
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from ._actions import Action, Amend, MassQuote, Place, Volatility
+from ._limits import Limit, limits_in, volatility_orders_in
+from ._marks import LEVELS_MAX, Listing, MarkedPrices, MarketMemory
+from ._names import Names, canonical, expiry_of
+from ._wire import CONTRACTS, DOLLARS, from_units, to_units
+
+_DOLLAR: int = 10**DOLLARS
+_FAR_VOLATILITY_FACTOR: int = 2
+
+
+class Objection(NamedTuple):
+    remark: str
+    advice: str = "check the side and the price, which is in USD per contract"
+
+
+class PriceRule:
+    def __init__(self, memory: MarketMemory, names: Names, account: str) -> None:
+        self._memory: MarketMemory = memory
+        self._names: Names = names
+        self._account: str = account
+
+    def limits(self, actions: Sequence[Action]) -> list[Limit]:
+        """Those of the actions, with the amendments whose orders are known."""
+        limits = [limit for action in actions for limit in limits_in(action)]
+        for action in actions:
+            if not isinstance(action, Amend) or action.price is None:
+                continue
+            order, price = self._memory.order(self._account, action), to_units(action.price, DOLLARS, "price")
+            if order and order.price != price:
+                # A total is an upper bound of what the order can still take.
+                taking = to_units(action.quantity or action.total or 0, CONTRACTS, "quantity") or order.remaining
+                limits.append(Limit({order.instrument: 1}, order.side, price, "resting", taking, order.is_reduce_only))
+        return limits
+
+    def only_reduces(self, actions: Sequence[Action]) -> bool:
+        if volatility_orders_in(actions) or self._amends_unknown_order(actions):
+            return False
+        return all(limit.is_reduce_only for limit in self.limits(actions))
+
+    def has_marks(self, actions: Sequence[Action], oldest: float) -> bool:
+        """Whether everything that the actions are compared with has been read since then."""
+        if self._amends_unknown_order(actions) and not self._memory.is_recent(self._account, oldest):
+            return False
+        if volatility_orders_in(actions) and not self._memory.is_recent("oracle", oldest):
+            return False
+        return all(self._memory.read_at(name) >= oldest for limit in self.limits(actions) for name in limit.legs)
+
+    def doubts(self, actions: Sequence[Action]) -> bool:
+        """Whether the remembered marks are not enough to pass the actions."""
+        if self._amends_unknown_order(actions) or self._objection_to_terms(actions):
+            return True
+        return any(self._prices(limit) is None or self.objection_to(limit, math.inf) for limit in self.limits(actions))
+
+    def objection(self, actions: Sequence[Action], books_since: float) -> Objection | None:
+        """Only books and best prices that have been read since `books_since` can excuse a price."""
+        to_limits = (self.objection_to(limit, books_since) for limit in self.limits(actions))
+        return self._objection_to_terms(actions) or next(filter(None, to_limits), None)
+
+    def objection_to(self, limit: Limit, books_since: float) -> Objection | None:
+        subject = limit.instrument or "these legs"
+        if (prices := self._prices(limit)) is None:
+            # The network takes no order without a mark. What is signed outside the books can wait for one.
+            unmarked = Objection(f"there is no mark for {subject}", "check that it is listed and has a price")
+            return unmarked if limit.use == "binding" else None
+        trade, listing = f"{limit.side}ing {subject} at", self._memory.listing(subject)
+        if limit.use == "triggered":
+            coin_price = _coin_price(limit, prices.mark, listing)
+            if limit.level is None:
+                return coin_price
+            if not prices._replace(mark=limit.level).is_slip(limit.price, limit.side):
+                return None
+            remark = f"{trade} {_text(limit.price)} is far from its trigger at {_text(limit.level)}"
+            return coin_price or Objection(remark)
+        if not prices.is_far(limit.price, limit.side):
+            return None
+        worst = limit.price
+        if listing and limit.is_excusable and self._memory.read_at(subject) >= books_since:
+            price, is_shown = _reach(limit, listing)
+            if price is None or not prices.is_far(price, limit.side):
+                return None
+            # At a fifth of the mark, the best bid is more likely a trap than a crash. So the trader has to name it.
+            is_named = limit.price == listing.best_for(limit.side) and not limit.is_market
+            if limit.is_reduce_only and is_shown and (is_named or not prices.is_slip(price, limit.side)):
+                return None
+            worst = price
+        remark = f"{trade} {_text(worst)} is far from the mark of {_text(prices.mark)}"
+        return _coin_price(limit, prices.mark, listing) or Objection(remark)
+
+    def _amends_unknown_order(self, actions: Sequence[Action]) -> bool:
+        return any(isinstance(each, Amend) and self._memory.order(self._account, each) is None for each in actions)
+
+    def _prices(self, limit: Limit) -> MarkedPrices | None:
+        return MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
+
+    def _objection_to_terms(self, actions: Sequence[Action]) -> Objection | None:
+        found = [*map(_swapped_sides, actions), *(self._far_volatility(*each) for each in volatility_orders_in(actions))]
+        return next(filter(None, found), None)
+
+    def _far_volatility(self, order: Place, wanted: Volatility) -> Objection | None:
+        name, volatility = canonical(order.instrument), wanted._millionths()
+        marks = self._memory.volatilities(name.partition("-")[0], expiry_of(self._names.id(name)))
+        if marks is None:
+            return None
+        lowest, highest = marks
+        is_high, is_low = volatility > _FAR_VOLATILITY_FACTOR * highest, volatility * _FAR_VOLATILITY_FACTOR < lowest
+        if not (is_high if order.side == "buy" else is_low):
+            return None
+        remark = (
+            f"{order.side}ing {name} at a volatility of {_percent(volatility)} is far from the marks of its expiry, "
+            f"{_percent(lowest)} to {_percent(highest)}"
+        )
+        return Objection(remark, "write 65% as 0.65 or 65%")
+
+
+def _reach(limit: Limit, listing: Listing) -> tuple[int | None, bool]:
+    """The worst price at which the order would trade or rest, if any, and whether somebody offers that price."""
+    if (levels := listing.levels_for(limit.side)) is None:
+        # Where only the best price is known, the order may trade all the way to its limit.
+        best = listing.best_for(limit.side)
+        levels = [] if best is None else [(best, 0), (limit.price, limit.taking)]
+    missing, reached = limit.taking, None
+    for price, quantity in levels:
+        if missing <= 0 or (price > limit.price if limit.side == "buy" else price < limit.price):
+            break
+        missing, reached = missing - max(0, quantity), price
+    may_go_further = limit.use != "immediate" or len(levels) >= LEVELS_MAX
+    worst = limit.price if missing > 0 and may_go_further else reached
+    return worst, worst == reached
+
+
+def _swapped_sides(action: Action) -> Objection | None:
+    """The network would place the high bid, and reject only the ask."""
+    for quote in action.quotes if isinstance(action, MassQuote) else ():
+        if quote.bid is None or quote.ask is None:
+            continue
+        bid, ask = (to_units(side[0], DOLLARS, "price") for side in (quote.bid, quote.ask))
+        if bid > ask and all(to_units(side[1], CONTRACTS, "quantity") > 0 for side in (quote.bid, quote.ask)):
+            remark = f"the bid for {canonical(quote.instrument)}, {_text(bid)}, is above its ask, {_text(ask)}"
+            return Objection(remark, "swap them")
+    return None
+
+
+def _coin_price(limit: Limit, mark: int, listing: Listing | None) -> Objection | None:
+    """Other venues quote options in the underlying coin. Typed here, such a price offers an option for a few cents."""
+    name, price, index = limit.instrument or "", limit.price, listing.index if listing else None
+    if limit.side != "sell" or not name.endswith(("-C", "-P")) or index is None:
+        return None
+    converted = price * index // _DOLLAR
+    if not 0 < price < min(_DOLLAR, mark // 20) or converted < mark // 5 or converted // 5 > mark:
+        return None
+    coin = name.partition("-")[0]
+    remark = (
+        f"prices are in USD, not {coin}: {_text(price)} {coin} is about {_text(converted // 10_000 * 10_000)} USD, "
+        f"and {name} is marked at {_text(mark)}"
+    )
+    return Objection(remark, "give the price in USD per contract")
+
+
+def _text(number: int, places: int = DOLLARS) -> str:
+    return f"{from_units(number, places):f}".rstrip("0").rstrip(".")
+
+
+def _percent(volatility: int) -> str:
+    return _text(volatility // 1000, 1) + "%"
