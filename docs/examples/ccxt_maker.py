@@ -3,6 +3,7 @@
 import argparse
 import asyncio
 import itertools
+import signal
 import sys
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
@@ -66,6 +67,9 @@ async def repeat(step: Callable[[], Awaitable[None]]) -> None:
 async def main(symbol: str, nodes: list[str], key_file: str) -> None:
     async with AsyncNovation({"urls": {"api": nodes}, "options": {"keyFile": key_file}}) as exchange:
         maker = Maker(exchange, symbol)
+        # `kill` and a service manager stop it as ^C does.
+        if task := asyncio.current_task():
+            asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, task.cancel)
         try:
             async with asyncio.TaskGroup() as tasks:
                 tasks.create_task(repeat(maker.print_fills))

@@ -1,6 +1,7 @@
 """Quotes contracts around their marks, and prints each fill once. Give it an account of its own."""
 
 import argparse
+import signal
 import sys
 from contextlib import suppress
 from decimal import Decimal
@@ -61,10 +62,11 @@ parser.add_argument("--key", required=True, help="key file")
 for flag in ("--chain", "--group-key", "--password-file", "--account"):
     parser.add_argument(flag)
 options = parser.parse_args()
+# `kill` and a service manager stop it as ^C does.
+signal.signal(signal.SIGTERM, signal.default_int_handler)
 try:
     with Client(*options.node, chain_id=options.chain, group_key=options.group_key, timeout=600) as client:
         trader = Trader(client, Key.load(options.key, password_file=options.password_file), options.account)
-        trader.strict = True
         patterns = [name if "*" in name else client.instrument(name).name for name in options.instruments]
         with suppress(KeyboardInterrupt):
             run(client, trader, patterns)

@@ -203,7 +203,9 @@ class FileSender(Sender):
 
     def send(self, row: Fields) -> Verdict:
         net = shared()
-        number = next(each for each in range(1, 33) if n.Key.load(net.key_file(SENDER)).sub_account(each) == self._account)
+        number = next(
+            each for each in range(1, 33) if n.Key.load(net.key_file(SENDER)).sub_account(each) == self._account
+        )
         options = [f"--key={net.key_file(SENDER)}", f"--subaccount={number}", f"--socket={net.socket}", "--json"]
         options += ["--sealed", "--seal-expiry=2m"] if row.get("sealed") else []
         options += [self.override] if row.get("override") else []
@@ -253,7 +255,9 @@ class CommandSender(FileSender):
             return shlex.split(row["command"])
         fields = row["action"]
         options = {name: f"--{name}={fields[key]}" for key, name in self._OPTIONS.items() if key in fields}
-        flags = [flag for key, flag in (("reduceOnly", "--reduce-only"), ("postOnly", "--post-only")) if fields.get(key)]
+        flags = [
+            flag for key, flag in (("reduceOnly", "--reduce-only"), ("postOnly", "--post-only")) if fields.get(key)
+        ]
         match fields["type"]:
             case "place":
                 return ["order", "place", *options.values(), *flags]
@@ -264,7 +268,14 @@ class CommandSender(FileSender):
                 if trigger.get("market"):
                     options.update({"price": "--market", "time-in-force": "--time-in-force=gtc"})
                 level = f"--{'stop' if _is_stop(fields) else 'take-profit'}={trigger['level']}"
-                return ["order", "place", level, f"--trigger={trigger.get('source', 'mark')}", *options.values(), *flags]
+                return [
+                    "order",
+                    "place",
+                    level,
+                    f"--trigger={trigger.get('source', 'mark')}",
+                    *options.values(),
+                    *flags,
+                ]
             case "amend":
                 return ["order", "amend", *options.values()]
             case "firmQuote":

@@ -104,7 +104,10 @@ class PriceRule:
         return MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
 
     def _objection_to_terms(self, actions: Sequence[Action]) -> Objection | None:
-        found = [*map(_swapped_sides, actions), *(self._far_volatility(*each) for each in volatility_orders_in(actions))]
+        found = [
+            *map(_swapped_sides, actions),
+            *(self._far_volatility(*each) for each in volatility_orders_in(actions)),
+        ]
         return next(filter(None, found), None)
 
     def _far_volatility(self, order: Place, wanted: Volatility) -> Objection | None:
