@@ -132,7 +132,8 @@ struct AccountCommand: AsyncParsableCommand {
       help: "Position to receive, as INSTRUMENT:CONTRACTS, negative for a short; repeatable.",
       transform: PositionArgument.read)
     var position: [PositionArgument] = []
-    @Option(help: "USD received with the positions; negative if you pay: --amount=-200") var amount: MoneyArgument?
+    @Option(help: "USD received on top of the transfer at the marks; negative if you pay: --amount=-200")
+    var amount: MoneyArgument?
     @Option(help: "How long the authorisation is valid, such as 60s or 2h, at most 24h.") var within: String = "10m"
     @OptionGroup var signing: SigningOptions
 

@@ -12,9 +12,9 @@ struct ComboCommand: AsyncParsableCommand {
     commandName: "combo", abstract: "Trade spreads and other multi-leg strategies atomically.",
     discussion:
       """
-      A combo is a spread, straddle, butterfly or other strategy with its own order book. Use its name, such as \
-      BTC-COMBO-7, in place of an instrument in orders, books and cancellations. Its price may be negative: \
-      --price=-12.5
+      A combo is a spread, straddle, butterfly or other strategy with its own order book. `combo place` takes its legs \
+      as you would say them, or its name, such as BTC-COMBO-7. That name also stands for an instrument in books and \
+      cancellations. A combo's price may be negative: --price=-12.5
       """,
     subcommands: [Create.self, OrderCommand.Place.self, OrderCommand.Cancel.self, List.self])
 
@@ -23,48 +23,35 @@ struct ComboCommand: AsyncParsableCommand {
       commandName: "create", abstract: "Create the order book for a spread or other combo.",
       discussion: """
         For example, a call spread: --leg BTC-27MAR26-100000-C:1 --leg BTC-27MAR26-110000-C:-1. A combo has 2 to \
-        8 legs on one underlying, with ratios of at most 10, one of which must be 1. Legs are sorted by contract \
-        and the first is always bought; if you sell it, all signs are reversed. The receipt shows the combo's \
-        name and legs, and notes any reversal. Creating a combo is public; orders in it can be sealed.
+        8 legs on one underlying, with ratios of at most 10, one of which must be 1. The network lists it with its \
+        first leg bought: futures come before calls and puts, then the earlier expiry, then the lower strike. Other \
+        signs are refused here, because the name would stand for the opposite; `combo place --leg` trades them. \
+        Creating a combo is public; orders in it can be sealed.
         """)
-    @Option(help: "A leg as NAME:RATIO, with a negative ratio if the combo's buyer sells it; repeatable.")
-    var leg: [String]
+    @Option(
+      help: "A leg as NAME:RATIO, with a negative ratio if the combo's buyer sells it; repeatable.",
+      transform: ComboLegArgument.read)
+    var leg: [ComboLegArgument]
     @OptionGroup var signing: SigningOptions
 
-    func validate() throws {
-      if !(2...Limits.maxComboLegs).contains(leg.count) {
-        throw ValidationError("A combo needs 2 to \(Limits.maxComboLegs) --leg options, not \(leg.count).")
-      }
-      for text in leg { _ = try Self.split(text) }
-    }
-
-    static func split(_ text: String) throws -> (name: String, ratio: Int64) {
-      let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-      guard parts.count == 2, let ratio = Int64(parts[1]) else {
-        throw ValidationError("--leg \"\(text)\": expected NAME:RATIO, such as BTC-27MAR26-100000-C:-1.")
-      }
-      return (String(parts[0]), ratio)
-    }
+    func validate() throws { try leg.validate(fewest: 2) }
 
     func run() async throws {
-      let parts = try leg.map(Self.split)
       let terms = try await signing.terms()
-      let typed = try parts.map { ComboLeg(instrument: try terms.instrument($0.name), ratio: $0.ratio) }
-      let legs = ComboLeg.sorted(typed)
-      if let fault = ComboLeg.fault(in: legs) { throw CommandFailure(.failed, "invalid combo: \(fault)") }
-      var facts: [String: JSONValue] = [
+      let order = "novation combo place \(leg.map(\.description).joined(separator: " ")) --side buy"
+      let advice = "`\(order) --quantity QUANTITY --price PRICE` buys them as you entered them, and needs no `create`"
+      let legs = try leg.spread(terms).legsToCreate(terms: terms, advice: advice)
+      let facts: [String: JSONValue] = [
         "legs": .array(
           legs.map {
             [
               "instrument": .string(InstrumentName.format($0.instrument, underlyings: terms.underlyings)),
               "ratio": .integer($0.ratio),
             ]
-          })
+          }),
+        "legsInWords": .string("its buyer " + Spread.wordsForOneContract(.buy, of: legs, terms: terms)),
       ]
-      if !legs.allSatisfy(typed.contains) {
-        facts["note"] = "the legs were reversed: buying the combo sells the strategy you entered"
-      }
-      try await signing.send(adding: { [facts] _ in facts }) { _ in [.createCombo(legs)] }
+      try await signing.send(adding: { _ in facts }) { _ in [.createCombo(legs)] }
     }
   }
 

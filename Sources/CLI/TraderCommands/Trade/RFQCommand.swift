@@ -23,11 +23,14 @@ struct RFQCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "quote", abstract: "Sign a firm quote and print it.",
       discussion: """
-        For one instrument, give --leg BTC-27MAR26-100000-C. For a spread, give 2 to 8 --leg NAME:RATIO options, \
-        as for a combo. Send the output to the taker; the command does not show the quote to the node.
+        For one instrument, give --leg BTC-27MAR26-100000-C. For a spread, give 2 to 8 --leg NAME:RATIO options, in \
+        any order and with any signs. To buy it is to buy the legs with positive ratios, and to sell the others. The \
+        quote states the same trade in the network's form of the legs. Send the output to the taker; the command \
+        does not show the quote to the node.
         """)
     @Option(help: "Taker: a key name or account ID.") var taker: String
-    @Option(help: "An instrument, or NAME:RATIO for each of several legs.") var leg: [String]
+    @Option(help: "An instrument, or NAME:RATIO for each of several legs.", transform: ComboLegArgument.read)
+    var leg: [ComboLegArgument]
     @Option(help: "Your side: buy or sell.") var side: SideArgument
     @Option(help: "Maximum quantity in contracts.") var quantity: QuantityArgument
     @Option(help: "Net price of all legs in USD per contract; write a negative price as --price=-5.")
@@ -47,10 +50,7 @@ struct RFQCommand: AsyncParsableCommand {
         throw ValidationError("--valid is \"\(valid)\", but must be a duration from 1s to 3m.")
       }
       if quantity.value <= 0 { throw ValidationError("--quantity is \(quantity), but must be above zero.") }
-      if !(1...Limits.maxComboLegs).contains(leg.count) {
-        throw ValidationError("A quote needs 1 to \(Limits.maxComboLegs) --leg options, not \(leg.count).")
-      }
-      for text in leg where leg.count > 1 { _ = try ComboCommand.Create.split(text) }
+      try leg.validate(fewest: 1)
     }
 
     func run() async throws {
@@ -58,11 +58,17 @@ struct RFQCommand: AsyncParsableCommand {
       let account = try KeyLocator(socket: socket.socket).account(taker)
       let terms = try await NetworkTerms.load(from: pin.api(socket), timeout: timeout.timeout.duration)
       let maker = try principal.account(socket: socket.socket, key: opened.publicKey)
-      let quotedLegs = try legs(terms)
+      let spread = try leg.spread(terms)
+      let listedSide = spread.listed(side: side == .buy ? .buy : .sell)
+      let listedPrice = try spread.listed(price: price.value)
+      let listedQuantity = try spread.listed(quantity: quantity.value)
+      guard listedPrice > 0 || leg.count > 1 else {
+        throw CommandFailure(.failed, "nothing was signed: the price of a single contract must be above zero")
+      }
       func unsignedQuote(at time: Timestamp) -> FirmQuote {
         FirmQuote(
-          chain: terms.chain, maker: maker, signer: opened.publicKey, taker: account, legs: quotedLegs,
-          side: side == .buy ? .buy : .sell, price: price.value, quantity: quantity.value,
+          chain: terms.chain, maker: maker, signer: opened.publicKey, taker: account, legs: spread.listedLegs,
+          side: listedSide, price: listedPrice, quantity: listedQuantity,
           number: Nonce.make(time: time, random: SecureRandom.uint64()),
           expiry: time.saturatingAdding(TimeSpan.parse(valid) ?? 0))
       }
@@ -74,18 +80,9 @@ struct RFQCommand: AsyncParsableCommand {
       var quote = unsignedQuote(at: now)
       quote.signature = try opened.signature(of: quote.signingBytes, lifetime: quote.expiry - now)
       Terminal.output.line(JSONText.render(FirmQuoteDocument(quote, underlyings: terms.underlyings)))
-    }
-
-    private func legs(_ terms: NetworkTerms) throws -> [ComboLeg] {
-      if leg.count == 1, !leg[0].contains(":") { return [ComboLeg(instrument: try terms.instrument(leg[0]), ratio: 1)] }
-      let typed = try leg.map(ComboCommand.Create.split).map {
-        ComboLeg(instrument: try terms.instrument($0.name), ratio: $0.ratio)
+      if !spread.isAsListed {
+        Terminal.error.line("the maker " + Spread.words(for: quote.side, quote.quantity, of: quote.legs, terms: terms))
       }
-      let legs = ComboLeg.sorted(typed)
-      if !legs.allSatisfy(typed.contains) {
-        Terminal.warn("the legs were reversed: --side and --price apply to the opposite of the strategy you entered")
-      }
-      return legs
     }
   }
 
@@ -100,21 +97,44 @@ struct RFQCommand: AsyncParsableCommand {
 
     func run() async throws {
       let terms = try await NetworkTerms.load(from: pin.api(socket), timeout: timeout.timeout.duration)
-      let documents = try RFQCommand.read(file, terms).map { FirmQuoteDocument($0, underlyings: terms.underlyings) }
-      if json.json { return Terminal.output.line(JSONText.render(["quotes": documents])) }
+      let requests = try Self.byRequest(try RFQCommand.read(file, terms))
+      if json.json {
+        let documents = requests.flatMap(\.ranked).map { FirmQuoteDocument($0, underlyings: terms.underlyings) }
+        return Terminal.output.line(JSONText.render(["quotes": documents]))
+      }
+      Terminal.output.write(requests.map { Self.render($0.ranked, terms) }.joined(separator: "\n"))
+    }
+
+    /// Only quotes with the same legs and side compete.
+    private static func byRequest(_ quotes: [FirmQuote]) throws -> [CompetingQuotes] {
+      var groups: [[FirmQuote]] = []
+      for quote in quotes {
+        if let index = groups.firstIndex(where: { $0.first?.legs == quote.legs && $0.first?.side == quote.side }) {
+          groups[index].append(quote)
+        } else {
+          groups.append([quote])
+        }
+      }
+      return try groups.map { try CompetingQuotes($0) }
+    }
+
+    /// It speaks of the taker's trade, so that nobody has to work that out from the maker's side and the signs.
+    private static func render(_ quotes: [FirmQuote], _ terms: NetworkTerms) -> String {
+      guard let first = quotes.first else { return "" }
       var table = TextTable([
-        .init("MAKER"), .init("SIDE"), .init("QUANTITY", .decimal), .init("PRICE", .exactMoney), .init("LEGS"),
-        .init("EXPIRES"),
+        .init("MAKER"), .init("QUANTITY", .decimal), .init("TAKER"), .init("PRICE", .exactMoney), .init("EXPIRES"),
       ])
-      for quote in documents {
-        let legs = quote.legs.map { quote.legs.count == 1 ? $0.instrument : "\($0.ratio) \($0.instrument)" }
+      for quote in quotes {
+        let takerPays = (quote.side == .sell) == (quote.price >= 0)
         table.add(
           [
-            String(quote.maker.prefix(8)), quote.side + "s", HumanText.decimal(quote.quantity),
-            HumanText.decimal(quote.price), legs.joined(separator: ", "), HumanText.time(quote.expires),
+            String(quote.maker.hex.prefix(8)), HumanText.decimal(lots(quote.quantity)), takerPays ? "pays" : "receives",
+            HumanText.decimal(money(Price(clamping: quote.price.magnitude))),
+            HumanText.time(ISO8601.format(quote.expiry)),
           ].map { TextTable.Cell($0) })
       }
-      Terminal.output.write(table.render(style: Terminal.output.style))
+      let trade = Spread.wordsForOneContract(first.side.opposite, of: first.legs, terms: terms)
+      return "For each contract, the taker \(trade).\n\n" + table.render(style: Terminal.output.style)
     }
   }
 
@@ -123,51 +143,38 @@ struct RFQCommand: AsyncParsableCommand {
       commandName: "take", abstract: "Execute firm quotes in one atomic trade.",
       discussion: "The best prices are used first, until the quantity is reached.")
     @Argument(help: "Firm quote files, or - for standard input.", completion: .file()) var file: [String]
-    @Option(help: "Quantity in contracts. (default: the total quoted)") var quantity: QuantityArgument?
+    @Option(help: "Contracts in all. Several quotes need it. (default: all of a single quote)")
+    var quantity: QuantityArgument?
     @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if let quantity, quantity.value <= 0 {
+        throw ValidationError("--quantity is \(quantity), but must be above zero.")
+      }
+    }
 
     func run() async throws {
       try await signing.send { terms in
-        let quotes = try RFQCommand.read(file, terms)
-        var missing = quantity?.value ?? quotes.reduce(0) { $0.saturatingAdding($1.quantity) }
-        var uses: [QuoteUse] = []
-        for quote in quotes where missing > 0 {
-          let lots = min(missing, quote.quantity)
-          uses.append(QuoteUse(quote: quote, quantity: lots))
-          missing -= lots
-        }
-        guard missing == 0 else {
-          throw CommandFailure(
-            .failed,
-            """
-            --quantity exceeds the total quoted by \
-            \(HumanText.decimal(Decimal.format(missing, scale: Decimal.quantityScale))) contracts
-            """, hint: "lower it or add quotes; `novation rfq show FILE...` lists their sizes")
-        }
-        return [.negotiate(uses)]
+        [.negotiate(try CompetingQuotes(try RFQCommand.read(file, terms)).uses(taking: quantity?.value))]
       }
     }
   }
 
-  /// Best for the taker first; all for the same legs and side.
   fileprivate static func read(_ files: [String], _ terms: NetworkTerms) throws -> [FirmQuote] {
     guard files.count <= Limits.maxFirmQuotes else {
       throw CommandFailure(.failed, "a trade can use at most \(Limits.maxFirmQuotes) quotes, not \(files.count)")
     }
-    let quotes = try files.map { file in
+    return try files.map { file in
       let input: InputFile = try InputFile(file, limit: 64 << 10)
       let quote = try FirmQuoteDocument.quote(in: input.bytes, from: input.name, terms: terms)
       do {
         _ = try JSONText.read(FirmQuoteDocument.self, strictly: input.bytes)
       } catch {
-        Terminal.warn(printable("\(input.name) has a part that is neither signed nor used: \(error)"))
+        throw CommandFailure(
+          .failed, printable("\(input.name) has a part that its maker has not signed: \(error)"),
+          hint: "remove that part, or ask the maker for the document again")
       }
       return quote
     }
-    guard let first = quotes.first, quotes.allSatisfy({ $0.legs == first.legs && $0.side == first.side }) else {
-      throw CommandFailure(
-        .failed, "the quotes must all have the same legs and side; compare them with `novation rfq show`")
-    }
-    return quotes.sorted { first.side == .sell ? $0.price < $1.price : $0.price > $1.price }
   }
 }

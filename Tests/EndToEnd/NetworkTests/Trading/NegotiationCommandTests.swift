@@ -41,6 +41,11 @@ extension NetworkTests {
       let cheap = try quote("maker2", "0.2", at: future.mark + 10, "cheap.json")
       let shown = devnet.ask(["rfq", "show", dear, cheap])
       #expect(shown.json["quotes"].list.map { $0["maker"].text } == ["maker2", "maker1"].map(devnet.account))
+      #expect(take([dear, cheap]).error.contains("2 quotes need --quantity"))
+      let bid = try quote("maker2", "0.2", at: future.mark, "bid.json", side: "buy")
+      #expect(take([dear, bid], ["--quantity", "0.3"]).error.contains("same legs and side"))
+      let both = devnet.run(["rfq", "show", dear, bid, "--socket", devnet.socket(0)]).output
+      #expect(both.contains("taker buys 1 \(future.name)") && both.contains("taker sells 1 \(future.name)"), "\(both)")
       let taken = take([dear, cheap], ["--quantity", "0.3"])
       #expect(taken.code == 0 && taken.json["status"].text == "final", taken.summary)
       let fills = taken.json["fills"].list
@@ -90,6 +95,7 @@ extension NetworkTests {
         #expect(result.code == 1 && result.error.contains(reason), result.summary)
       }
       try refused({ $0.replacingOccurrences(of: "\"sell\"", with: "\"buy\"") }, "differs from what its maker signed")
+      try refused({ "{\"note\": \"no fees\"," + $0.dropFirst() }, "has not signed")
       try refused({ _ in "{}" }, "not a firm quote")
       try refused({ $0.replacingOccurrences(of: "\"bytes\" : \"", with: "\"bytes\" : \"00") }, "not a firm quote")
       #expect(take([good], by: "bob").error.contains("not authorised"), "a quote is for its taker")

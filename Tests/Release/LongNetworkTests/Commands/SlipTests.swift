@@ -88,24 +88,6 @@ extension NetworkTests {
       }
     }
 
-    @Test func aComboThatIsTurnedRoundSaysSo() throws {
-      let instruments = devnet.ask(["query", "instrument"]).json["instruments"].list
-      let calls = instruments.filter { $0["kind"].text == "call" && $0["underlying"].text == "BTC" }
-      let expiry = try #require(calls.first)["expiry"].text
-      let names = calls.filter { $0["expiry"].text == expiry }
-        .sorted { ($0["strike"].decimal ?? 0) < ($1["strike"].decimal ?? 0) }.map { $0["name"].text }
-      try #require(names.count >= 3)
-      let key = ["--key", devnet.keyPath("alice")]
-      for (low, high, isTurned) in [(names[0], names[1], false), (names[1], names[2], true)] {
-        let (first, second) = isTurned ? ("\(high):1", "\(low):-1") : ("\(low):1", "\(high):-1")
-        let made = devnet.ask(["combo", "create", "--leg", first, "--leg", second] + key)
-        let legs = made.json["legs"].list
-        #expect(made.code == 0 && legs.map { $0["instrument"].text } == [low, high], made.summary)
-        #expect(legs.map { $0["ratio"].integer } == [1, -1], made.summary)
-        #expect(made.json["note"].text.contains("sells the strategy you entered") == isTurned, made.summary)
-      }
-    }
-
     @Test func aCancelThatFindsNothingSaysSo() {
       let answer = devnet.ask(["cancel", "--label", "770078", "--key", devnet.keyPath("alice")])
       #expect(answer.code == 0 && answer.json["note"].text == "no orders to cancel", answer.summary)
@@ -116,7 +98,7 @@ extension NetworkTests {
       let own = devnet.ask(["transfer", "--to", devnet.account("alice"), "--amount", "1"] + key)
       #expect(own.code == 1 && own.json["error"]["code"].text == "sameAccount", own.summary)
       for (legs, sentence) in [
-        (["\(future.name):2", "\(future.name)-100000-C:-2"], "ratio 1"),
+        (["\(future.name):2", "\(future.name)-100000-C:-3"], "ratio 1"),
         (["\(future.name):1", "ETH-1JAN30:1"], "underlying"),
       ] {
         let answer = devnet.ask(["combo", "create"] + legs.flatMap { ["--leg", $0] } + key)
