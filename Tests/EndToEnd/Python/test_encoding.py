@@ -176,7 +176,7 @@ class InputTests(unittest.TestCase):
             (Amend(order=1, price=1, quantity=1, total=1), "at most one"),
             (Amend(order=1, price=1, total=0), "total must be positive"),
             (MassQuote([Quote(CALL, wrong)]), "price, quantity"),
-            (CreateCombo({CALL: -1, HIGH: 1}), f"ratio of {CALL} must be positive"),
+            (CreateCombo({CALL: -1, HIGH: 1}), "would sell what you entered"),
             (Transfer("alice", 1), "64 hexadecimal"),
             (Withdraw(1, ""), "destination"),
             ([Lease(1)], "not list"),

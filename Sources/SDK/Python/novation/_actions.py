@@ -10,6 +10,7 @@ from typing import Any, ClassVar, Literal, Self, get_args
 from ._errors import InvalidInput, malformed_as
 from ._instrument import Instrument
 from ._names import Names, expiry_of
+from ._spread import Spread
 from ._wire import (
     CONTRACTS,
     DOLLARS,
@@ -79,13 +80,6 @@ def by_instrument(amounts: Mapping[str, Amount], places: int, what: str, names: 
     return counted([struct.pack("<Qq", *row) for row in rows])
 
 
-def encode_legs(legs: Mapping[str, int], names: Names) -> bytes:
-    first = min(legs, key=names.resolve)
-    if to_units(legs[first], 0, "ratio") <= 0:
-        raise InvalidInput(f"the ratio of {first} must be positive: negate all ratios, and trade the other side")
-    return by_instrument(legs, 0, "ratio", names)
-
-
 def _label(number: int) -> bytes:
     if number == 0:
         raise InvalidInput("label must not be 0")
@@ -137,6 +131,33 @@ class Place(Action):
     # The price that `market` was given.
     _around: Amount | None = field(default=None, repr=False, compare=False)
 
+    # The legs that `spread` was given, until the trader has found their combo.
+    _legs: Mapping[str, int] | None = field(default=None, repr=False, compare=False)
+
+    @classmethod
+    def spread(cls, legs: Mapping[str, int], side: Side, quantity: Amount, price: Amount, **options: Any) -> Self:
+        """An order for 2 to 8 legs by ratio, in any order and with any signs. `options` are those of `Place`.
+
+        Its buyer buys the legs with positive ratios, sells the others, and pays `price` for each contract. Only an
+        unsealed `Trader.submit` takes it, and creates the combo if there is none. The receipt and amendments use that
+        combo's own side, quantity and price.
+        """
+        with malformed_as(InvalidInput, "the spread"):
+            return cls(str(legs), side, quantity, price, _legs={**legs}, **options)
+
+    def _turned(self, spread: Spread) -> Self:
+        """The same trade in the terms of the listed legs. It still lacks the combo's name."""
+        if isinstance(self.price, Volatility):
+            raise InvalidInput("a spread needs a price in dollars")
+        return replace(
+            self,
+            side=spread.listed_side(self.side),
+            quantity=spread.listed_quantity(self.quantity),
+            price=spread.listed_price(self.price),
+            display=None if self.display is None else spread.listed_quantity(self.display),
+            _legs=None,
+        )
+
     @classmethod
     def market(
         cls,
@@ -181,6 +202,8 @@ class Place(Action):
     def _order(self, names: Names) -> bytes:
         if isinstance(self.price, Volatility):
             raise InvalidInput("a triggered or linked order needs a price in dollars")
+        if self._legs is not None:
+            raise InvalidInput("Place.spread works only as an action of its own in submit; else name the combo")
         if self.slide and not self.post_only:
             raise InvalidInput("slide needs post_only")
         flags = (self.post_only, self.reduce_only, self.display is not None, self.slide, self.label is not None)
@@ -377,14 +400,17 @@ class Unprotect(Action):
 
 @dataclass(frozen=True)
 class CreateCombo(Action):
-    """Lists a combo. `legs` maps instruments to ratios, which are negative for those that its buyer sells."""
+    """Lists a combo. `legs` maps instruments to ratios, which are negative for those that its buyer sells.
+
+    Legs that the network would reverse or divide are refused. `Place.spread` trades those.
+    """
 
     legs: Mapping[str, int]
 
     def _encode(self, names: Names) -> bytes:
-        if not 2 <= len(self.legs) <= 8:
-            raise InvalidInput(f"a combo has 2 to 8 legs, not {len(self.legs)}")
-        return bytes([16]) + encode_legs(self.legs, names)
+        spread = Spread(self.legs, names)
+        spread.require_as_listed()
+        return bytes([16]) + spread.encode()
 
 
 @dataclass(frozen=True)

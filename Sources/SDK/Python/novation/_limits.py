@@ -29,6 +29,8 @@ class Limit(NamedTuple):
     is_market: bool = False
     # About the contract's mark when it is triggered, if that is known.
     level: int | None = None
+    # For an amendment, the price that its order has so far.
+    former_price: int | None = None
 
     @property
     def instrument(self) -> str | None:

@@ -88,6 +88,10 @@ def strike_of(number: int) -> int:
     return (number & 0xFFFF_FFFF) * 1000
 
 
+def is_contract(number: int) -> bool:
+    return number >> 54 & 3 != _COMBO
+
+
 def is_put(number: int) -> bool:
     return number >> 54 & 3 == _PUT
 

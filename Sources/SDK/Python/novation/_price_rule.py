@@ -11,8 +11,9 @@ from typing import NamedTuple
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
 from ._limits import Limit, limits_in, volatility_orders_in
-from ._marks import LEVELS_MAX, Listing, MarkedPrices, MarketMemory
+from ._marks import LEVELS_MAX, Listing, MarkedPrices, MarketMemory, is_combo
 from ._names import Names, canonical, expiry_of
+from ._payoff import PayoffRange
 from ._wire import CONTRACTS, DOLLARS, from_units, to_units
 
 _DOLLAR: int = 10**DOLLARS
@@ -40,7 +41,8 @@ class PriceRule:
             if order and order.price != price:
                 # A total is an upper bound of what the order can still take.
                 taking = to_units(action.quantity or action.total or 0, CONTRACTS, "quantity") or order.remaining
-                limits.append(Limit({order.instrument: 1}, order.side, price, "resting", taking, order.is_reduce_only))
+                limit = Limit({order.instrument: 1}, order.side, price, "resting", taking, order.is_reduce_only)
+                limits.append(limit._replace(former_price=order.price))
         return limits
 
     def only_reduces(self, actions: Sequence[Action]) -> bool:
@@ -69,6 +71,8 @@ class PriceRule:
 
     def objection_to(self, limit: Limit, books_since: float) -> Objection | None:
         subject = limit.instrument or "these legs"
+        if objection := self._objection_to_combo(limit, subject):
+            return objection
         if (prices := self._prices(limit)) is None:
             # The network takes no order without a mark. What is signed outside the books can wait for one.
             unmarked = Objection(f"there is no mark for {subject}", "check that it is listed and has a price")
@@ -96,6 +100,23 @@ class PriceRule:
             worst = price
         remark = f"{trade} {_text(worst)} is far from the mark of {_text(prices.mark)}"
         return _coin_price(limit, prices.mark, listing) or Objection(remark)
+
+    def _objection_to_combo(self, limit: Limit, subject: str) -> Objection | None:
+        """The legs' tolerances add up to more than most spreads are worth, so the mark alone would pass these."""
+        listing = self._memory.listing(subject) if is_combo(subject) else None
+        legs = listing.legs if listing else limit.legs
+        if len(legs) < 2:
+            return None
+        trade = f"{limit.side}ing {subject} at {_text(limit.price)}"
+        payoff = PayoffRange.of_legs({self._names.id(name): ratio for name, ratio in legs.items()})
+        if payoff.excludes(limit.price, limit.side):
+            remark = f"{trade} is outside the possible value of the listed legs, which is {payoff}"
+            return Objection(remark, "check the signs of the legs and of the price")
+        former, prices = limit.former_price, self._prices(limit)
+        if former is None or prices is None or not _is_unturned_amendment(former, limit.price, limit.side, prices):
+            return None
+        remark = f"{trade} would reverse or multiply the order's price of {_text(former)}"
+        return Objection(remark, "give the price for the combo's listed legs, as the order shows it")
 
     def _amends_unknown_order(self, actions: Sequence[Action]) -> bool:
         return any(isinstance(each, Amend) and self._memory.order(self._account, each) is None for each in actions)
@@ -140,6 +161,21 @@ def _reach(limit: Limit, listing: Listing) -> tuple[int | None, bool]:
     may_go_further = limit.use != "immediate" or len(levels) >= LEVELS_MAX
     worst = limit.price if missing > 0 and may_go_further else reached
     return worst, worst == reached
+
+
+def _is_unturned_amendment(former: int, price: int, side: str, prices: MarkedPrices) -> bool:
+    """Whether a combo order's new price looks as if it were meant for the entered legs, and not for the listed ones.
+
+    An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and
+    the mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that
+    too, so those within a hundredth of the tolerance pass.
+    """
+    if abs(price - prices.mark) * 100 <= prices.tolerance:
+        return False
+    references = (former, prices.mark)
+    is_reversed = all(price * each < 0 for each in references)
+    is_multiplied = all(price * each > 0 and 2 * abs(price) > 3 * abs(each) for each in references)
+    return is_reversed or (is_multiplied and (price > prices.mark) == (side == "buy"))
 
 
 def _swapped_sides(action: Action) -> Objection | None:

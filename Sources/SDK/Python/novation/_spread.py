@@ -6,8 +6,7 @@ from decimal import Decimal
 from typing import Literal
 
 from ._errors import InvalidInput, malformed_as
-from ._marks import is_combo
-from ._names import Names
+from ._names import Names, is_contract
 from ._wire import CONTRACTS, DOLLARS, Amount, choice, counted, from_units, to_units
 
 _LEGS_MAX: int = 8
@@ -76,7 +75,7 @@ def _fault(legs: list[tuple[int, int]], names: Names, fewest: int) -> str | None
         return f"there must be {fewest} to {_LEGS_MAX} legs, not {len(legs)}"
     if len(set(instruments)) < len(legs):
         return "each instrument must appear once"
-    if any(map(is_combo, instruments)):
+    if not all(is_contract(number) for number, _ in legs):
         return "a combo cannot be a leg: name its contracts"
     if len({name.partition("-")[0] for name in instruments}) > 1:
         return "all legs must have the same underlying"

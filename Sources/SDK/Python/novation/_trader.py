@@ -10,7 +10,7 @@ from functools import partial
 from typing import TypeVar
 
 from ._account_actions import Withdraw
-from ._actions import Action, Amend, CreateCombo, MassQuote, Side, encode_actions
+from ._actions import Action, Amend, CreateCombo, MassQuote, Place, Side, encode_actions
 from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
@@ -78,6 +78,7 @@ class Trading:
         lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
         allow_far_price: sends a price that is far from the mark, which otherwise raises `InvalidInput`.
         """
+        actions = await self._with_combos(actions, sealed=sealed)
         if sealed:
             require_stated_exits(actions, "a sealed order must not read the account")
         actions = tuple(await with_exit_defaults(actions, self._client, self.account))
@@ -214,6 +215,28 @@ class Trading:
 
     def _guard(self, client_id: int | None = None) -> PriceGuard:
         return PriceGuard(self._client, self.account, client_id)
+
+    async def _with_combos(self, actions: Sequence[Action], *, sealed: bool) -> tuple[Action, ...]:
+        """Moves each `Place.spread` into its combo, which is created if it is missing."""
+        completed = list(actions)
+        for index, action in enumerate(actions):
+            if not isinstance(action, Place) or action._legs is None:
+                continue
+            spread = Spread(action._legs, self._client._names)
+            order = action._turned(spread)
+            # Its other fields are checked before a combo is created.
+            encode_actions([replace(order, instrument=next(iter(spread.listed_legs)))], self._client._names)
+            if sealed:
+                raise InvalidInput(
+                    "a sealed order needs its combo's name, because looking for its legs would give it away: "
+                    f"{order.side} {order.quantity} of trader.combo({spread.listed_legs}) at {order.price}"
+                )
+            try:
+                completed[index] = replace(order, instrument=await finished(self.combo(spread.listed_legs)))
+            except (ReadError, ProofError, Unknown) as error:
+                code = error.code if isinstance(error, ReadError) else "unproven"
+                raise NotSent(f"no order was sent, because its combo is not confirmed: {error}", code) from None
+        return tuple(completed)
 
     async def _with_present_prices(self, actions: Sequence[Action], *, sealed: bool) -> list[Action]:
         """Completes amendments that change only a quantity. With a group key, the price is a proven one."""
