@@ -270,7 +270,7 @@ testFolder("Fuzz") {
   tests("TextFuzz", uses: ["TextFuzzTargets"])
 }
 testFolder("Simulation") { tests("QuickSimulator", uses: ["BlockSimulator", "ProfitSearch", "Simulator"]) }
-testFolder("EndToEnd") { tests("Network", uses: ["NetworkFixtures", "NovationClient", "NovationVerifier"]) }
+testFolder("EndToEnd") { tests("Network", uses: ["Feeder", "NetworkFixtures", "NovationClient", "NovationVerifier"]) }
 testFolder("Architecture") { tests("Architecture") }
 
 // The tests above belong to `make test`, and these to `make test-checked`. The checked build optimises all that they

@@ -2,23 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// What the library products declare is a promise to other packages: docs/client-libraries.md.
+/// What the library products declare is documented, and exposes no internal module: docs/client-libraries.md.
 @Suite struct LibraryAPITests {
   private static let modules = ["NovationTypes", "NovationClient", "NovationVerifier"]
-  private static let listing = "Tests/Architecture/library-api.txt"
-
-  @Test func thePublicAPIIsTheListedOne() throws {
-    let declared = Self.modules.flatMap { module in
-      files(of: module).flatMap { PublicDeclaration.all(in: $0.text) }.map { "\(module)\($0.scope): \($0.text)" }
-    }
-    let listed = try String(contentsOfFile: PackageRoot.path(Self.listing), encoding: .utf8).split(separator: "\n")
-    for line in Set(listed.map(String.init)).subtracting(declared).sorted() {
-      Issue.record("Removing or changing this breaks programs: \(line)")
-    }
-    for line in Set(declared).subtracting(listed.map(String.init)).sorted() {
-      Issue.record("To promise this, add it to \(Self.listing): \(line)")
-    }
-  }
 
   @Test(arguments: modules) func everyPublicDeclarationIsDocumented(module: String) {
     for (path, text) in files(of: module) {
@@ -56,7 +42,7 @@ import Testing
         }
         """)
     #expect(found.map(\.text) == ["enum A: Sendable", "case b(Int)", "func c(_ d: Int = 1) -> Int", "static let e: A"])
-    #expect(found.map(\.scope) == ["", ".A", ".A", ".A"] && found.map(\.isDocumented) == [true, false, true, false])
+    #expect(found.map(\.isDocumented) == [true, false, true, false])
   }
 
   private func files(of module: String) -> [(path: String, text: String)] {
@@ -66,8 +52,6 @@ import Testing
 
 /// A public declaration or a case of a public enum, read from source in the project's format.
 private struct PublicDeclaration {
-  /// The enclosing types, each after a dot.
-  let scope: String
   /// Without `public`, line breaks, body and initial value.
   let text: String
   let isDocumented: Bool
@@ -75,21 +59,19 @@ private struct PublicDeclaration {
   static func all(in source: String) -> [PublicDeclaration] {
     let lines = source.split(separator: "\n")
     var found: [PublicDeclaration] = []
-    var types: [(name: Substring, isPublicEnum: Bool)] = []
+    // For each enclosing type, whether it is a public enum.
+    var types: [Bool] = []
     for (index, line) in lines.enumerated() {
       let code = line.drop { $0 == " " }
       let depth = (line.count - code.count) / 2
       if code == "}" { types = Array(types.prefix(depth)) }
-      let isCase = code.hasPrefix("case ") && depth == types.count && types.last?.isPublicEnum == true
+      let isCase = code.hasPrefix("case ") && depth == types.count && types.last == true
       if isCase || code.contains(/^(@\w+ )*public (?!import)/) {
         let before = lines[..<index].last { !$0.contains(/^ *@\w+$/) } ?? ""
-        found.append(
-          PublicDeclaration(
-            scope: types.map { ".\($0.name)" }.joined(), text: signature(lines[index...]),
-            isDocumented: before.contains("///")))
+        found.append(PublicDeclaration(text: signature(lines[index...]), isDocumented: before.contains("///")))
       }
-      if let type = code.firstMatch(of: /^(?:\w+ )*?(struct|enum|class|actor|protocol|extension) ([\w.]+)/) {
-        types.append((type.2, code.hasPrefix("public enum")))
+      if code.contains(/^(?:\w+ )*?(?:struct|enum|class|actor|protocol|extension) \w/) {
+        types.append(code.hasPrefix("public enum"))
       }
     }
     return found

@@ -60,11 +60,18 @@ final class FrozenRelease: Sendable {
   /// From release 5: four validators, of which one has replaced a stopped one and another has a new key and address.
   var replaced: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("replaced")) }
   /// From release 5: one validator in the middle of a default, with a lost hedge and payments that await a refund.
+  /// It stays at version 5.
   var unwound: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("unwound")) }
   /// From release 5: one validator that stays at version 4, with an open price step, a hidden debt and a deferred gain.
   var deferred: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("deferred")) }
   /// From release 5: two validators with 600 accounts, an expiry that took several blocks, and a backlog of reviews.
   var crowded: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("crowded")) }
+  /// From release 6: one validator in the middle of a default, with a repair that waits.
+  var repaired: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("repaired")) }
+  /// From release 6: four validators, of which one is silent, and an observer that refuses its seat.
+  var refused: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("refused")) }
+  /// From release 6: two validators with a vault. Tests/EndToEnd/Vault/test_frozen.py also revives its contract.
+  var vaulted: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("vaulted")) }
 }
 
 struct FrozenNetwork: Sendable {

@@ -1,4 +1,5 @@
 // A tutorial of the manual, executed as written: all of its `sh` blocks run in order in one shell, in the repository.
+// Every command must succeed. A test's own commands and expectations fit only today's page, so an earlier release's gets neither.
 
 import Foundation
 import TestSupport
@@ -25,7 +26,7 @@ struct ManualPage {
     var script: String = "set -euo pipefail; exec 2>&1; cd '\(Package.path(""))'\n"
     script += "export PATH=\(bin):$PATH HOME=\(folder.directory) NO_COLOR=1 D=\(directory)\n\(before)\n"
     for (place, section) in sections.enumerated() {
-      if place == sections.count - 1 { script += adding + "\n" }
+      if place == sections.count - 1, Package.hasTodaysManual { script += adding + "\n" }
       script += "echo '\(mark)'\n"
       for block in section.components(separatedBy: "```sh\n").dropFirst() {
         script += block.components(separatedBy: "```")[0]
@@ -44,6 +45,7 @@ struct ManualPage {
   }
 
   func expect(_ heading: String, _ pattern: Regex<Substring>) throws {
+    guard Package.hasTodaysManual else { return }
     let output: String = try output(of: heading)
     #expect(output.contains(pattern), "\(heading):\n\(output)")
   }

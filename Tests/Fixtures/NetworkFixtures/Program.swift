@@ -153,7 +153,11 @@ enum Moment {
 
 /// The package on disk, found from where this file was compiled.
 enum Package {
-  static let directory = URL(fileURLWithPath: PackageRoot.directory)
+  /// A mirror of the checkout that has the previous release's manual, if Tests/Compatibility/Manual runs these tests.
+  private static let mirror: String? = ProcessInfo.processInfo.environment["NOVATION_MANUAL"]
+
+  static let directory = URL(fileURLWithPath: mirror ?? PackageRoot.directory)
+  static var hasTodaysManual: Bool { mirror == nil }
 
   static func path(_ relative: String) -> String { directory.appendingPathComponent(relative).path }
 

@@ -29,7 +29,7 @@ public struct NodeProcess: Sendable {
     public var description: String { "stopped to protect the ledger: \(reason)" }
   }
 
-  public static let version = "0.6.0"
+  public static let version = "0.7.0"
   /// Time that running requests get to end after SIGTERM.
   private static let longestStop = Duration.seconds(2)
 

@@ -18,6 +18,7 @@ extension NetworkTests {
 
     @Test func theReadmeShowsTheReceiptThatItsTradePrints() throws {
       let page = try ManualPage(following: "README.md", before: Self.onATerminal)
+      guard Package.hasTodaysManual else { return }
       let output = try page.output(of: "# Novation")
       let printed = try #require(output.components(separatedBy: "for test networks only").last)
       let block = try #require(Package.text("README.md").components(separatedBy: "```text\n").dropFirst().first)

@@ -7,6 +7,7 @@ import Clearing
 import Client
 import CommitteeKey
 import Execution
+import Feeder
 import InterchainServices
 import Node
 import Platform
@@ -38,6 +39,13 @@ import ZeroKnowledge
       let point = SecretScalar(canonical: secret)?.timesBase()
       #expect(point != nil && point == keys.publicShares[0], "\(schedule.purpose)")
     }
+  }
+
+  /// `init` writes this file from release 3 on.
+  @Test(arguments: FrozenRelease.versionsFrom3) func aFeedersConfigurationIsRead(version: ProtocolVersion) throws {
+    let network = try FrozenRelease(version).custodian
+    let configuration = try FeederConfiguration.load(from: network.path("node0/oracle.toml"))
+    #expect(configuration.socket == network.path("node0/novation.sock"))
   }
 
   /// A file that was written at a stop is one record, and so has the bytes of its whole log.

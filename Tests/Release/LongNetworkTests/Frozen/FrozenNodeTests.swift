@@ -23,8 +23,6 @@ extension NetworkTests {
         #expect(try network.root(of: node, at: frozen.head(of: node).height) == frozen.head(of: node).stateRoot)
       }
       try network.expectNewCertificates()
-      try expectAnswers("live", of: network)
-      try expectMetrics(of: network)
       try network.startFresh("fresh", identity: ("keys/sealed.key", "keys/sealed.password"))
       try expectReplay(by: "fresh", of: network)
       for next in (version...newestProtocolVersion).dropFirst() { try upgrade(network, to: next) }

@@ -7,6 +7,7 @@ import Execution
 import Gossip
 import Governance
 import Ledger
+import Node
 import Platform
 import Primitives
 import Replica
@@ -17,6 +18,9 @@ import Testing
 import Wire
 
 @Suite(.serialized) struct FrozenBytesTests {
+  /// The first byte of a `PeerSeatReport`, which nodes send from version 6.
+  private static let seatReportKind: UInt8 = 40
+
   @Test(arguments: FrozenFiles.versions) func everyActionWasExecuted(version: ProtocolVersion) throws {
     let rules: ProtocolRules = ProtocolRules(version: version)
     var executed: Set<UInt8> = []
@@ -114,6 +118,8 @@ import Wire
     for bytes in messages {
       if LifeMessage.kinds.contains(bytes[0]) {
         let _: LifeMessage = try recode(bytes, rules)
+      } else if bytes[0] == Self.seatReportKind {
+        let _: PeerSeatReport = try recode(bytes, rules)
       } else {
         let message: PeerMessage = try recode(bytes, rules)
         #expect(rules.includes(message.minimumVersion))
@@ -123,7 +129,8 @@ import Wire
         }
       }
     }
-    let kinds: [[UInt8]] = messageKinds(under: rules) + LifeMessage.kinds.map { [$0] }
+    var kinds: [[UInt8]] = messageKinds(under: rules) + LifeMessage.kinds.map { [$0] }
+    if version >= 6 { kinds.append([Self.seatReportKind]) }
     let missing: [[UInt8]] = kinds.filter { kind in !messages.contains { $0.starts(with: kind) } }
     #expect(missing == [], "a kind of a later version says so in its decoder, by `WireReader.require(version:)`")
     #expect(messages.allSatisfy { message in kinds.contains { message.starts(with: $0) } })
