@@ -18,6 +18,8 @@ public struct ActionDocument: Sendable {
   public var clientID: UInt64?
   public var mode: TransactionMode
   public var actions: [Action]
+  /// The places of the actions with a trigger that does not say whether it is reduce-only. `ExitDefaults` decides that.
+  var undecidedTriggers: [Int] = []
 
   /// - Parameter cipher: Needed if the document `encryptsDestinations`.
   public init(_ document: JSONValue, terms: NetworkTerms, cipher: DestinationCipher? = nil) throws(CommandFailure) {
@@ -38,7 +40,9 @@ public struct ActionDocument: Sendable {
       if let withdrawal = try Self.withdrawal(entry, at: place, terms) {
         actions.append(try withdrawal.action(cipher: cipher, clientID: clientID))
       } else {
-        actions.append(try Self.action(entry, at: place, terms))
+        let action = try Self.action(entry, at: place, terms)
+        if Self.leavesTriggerUndecided(entry, action) { undecidedTriggers.append(actions.count) }
+        actions.append(action)
       }
     }
   }
@@ -66,6 +70,7 @@ public struct ActionDocument: Sendable {
           throw fields.refusal("total", "give either quantity or total")
         }
         let total = try fields.quantity("total")
+        guard total > 0 else { throw fields.refusal("total", "must be above zero; to remove the order, cancel it") }
         return .amend(AmendOrder(order: try reference(fields), total: total, price: try fields.money("price")))
       }
       return .amend(
@@ -111,21 +116,8 @@ public struct ActionDocument: Sendable {
         quotes.append(try self.quote(quote, at: "\(place).quotes[\(index)]", terms))
       }
       return .quote(quotes)
-    case "protect":
-      let fields = try JSONFields(
-        entry, at: place, allowed: ["type", "underlying", "window", "quantity", "delta", "vega", "trades", "freeze"])
-      guard let trades = UInt32(exactly: try fields.optionalNumber("trades") ?? 0) else {
-        throw fields.refusal("trades", "expected at most \(UInt32.max)")
-      }
-      return .protect(
-        Protection(
-          underlying: try terms.underlying(try fields.text("underlying")), window: try fields.span("window") ?? 0,
-          quantity: try fields.optionalQuantity("quantity"), delta: try fields.optionalQuantity("delta"),
-          vega: try fields.optionalMoney("vega"), trades: trades, freeze: try fields.span("freeze") ?? 0))
-    default:
-      let fields = try JSONFields(entry, at: place, allowed: ["type", "span"])
-      guard let span = try fields.span("span") else { throw fields.refusal("span", "missing") }
-      return .lease(span: span)
+    case "protect": return .protect(try quoteProtection(entry, at: place, terms))
+    default: return .lease(span: try leaseSpan(entry, at: place))
     }
   }
 
@@ -347,9 +339,12 @@ public struct ActionDocument: Sendable {
   }
 
   private static func reference(_ fields: JSONFields) throws(CommandFailure) -> OrderReference {
-    if let id = try fields.optionalNumber("order") { return .order(id) }
-    if let id = try fields.optionalNumber("clientId") { return .client(id) }
-    throw fields.refusal("order", "missing; give order or clientId")
+    switch (try fields.optionalNumber("order"), try fields.optionalNumber("clientId")) {
+    case (let id?, nil): return .order(id)
+    case (nil, let id?): return .client(id)
+    case (nil, nil): throw fields.refusal("order", "missing; give order or clientId")
+    default: throw fields.refusal("order", "give either order or clientId")
+    }
   }
 }
 

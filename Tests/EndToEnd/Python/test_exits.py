@@ -130,6 +130,19 @@ class ExitTests(TwoTraders):
         self.assertEqual(ids(self.taker.fetch_open_orders(symbol)), [offer["id"]])
         self.assertRaises(ccxt.BadRequest, self.taker.cancel_orders, [offer["id"]], symbol, {"clientOrderIds": ["1"]})
 
+    def test_the_command_cancels_the_stops_of_a_selection_only_if_asked(self) -> None:
+        symbol, price = self.long("-3850-P")
+        name = name_of(symbol)
+        stop = n.Stop.market(self.client.instrument(name), "sell", 1, price // 2)
+        execute(self.trader, stop)
+        for selection in (f"--instrument {name}", "--underlying ETH", "--expiry ETH-24JUN26", "--side sell"):
+            offers = execute(self.trader, *(n.Place(name, "sell", "0.1", price * 2) for _ in range(2))).orders
+            self.assertEqual(ids(self.succeeds(f"cancel {selection}")["orders"]), [str(row.id) for row in offers])
+        self.assertIn("add --all", self.command(f"cancel --instrument {name}").stderr)
+        self.assertEqual(len(self.triggers()), 1)
+        self.succeeds(f"cancel --instrument {name} --all")
+        self.assertEqual(self.triggers(), [])
+
     def test_a_market_order_that_fills_in_part_says_so(self) -> None:
         symbol, price = self.contract("-4550-C")
         name = name_of(symbol)

@@ -274,15 +274,20 @@ struct OrderCommand: AsyncParsableCommand {
 struct CancelSelection: ParsableArguments {
   @Argument(help: "Order ID.") var id: UInt64?
   @Option(clientID: "Cancel the order with this client order ID.") var clientId: UInt64?
-  @Option(help: "Cancel all orders with this label.") var label: UInt32?
-  @Option(help: "Cancel all orders in this instrument.") var instrument: String?
-  @Option(help: "Cancel all orders on this underlying, such as BTC.") var underlying: String?
-  @Option(help: "Cancel all orders of one expiry, such as BTC-27MAR26, or 27MAR26 with --underlying.")
+  @Option(help: "Cancel all orders and stops with this label.") var label: UInt32?
+  @Option(help: "Cancel the resting orders in this instrument.") var instrument: String?
+  @Option(help: "Cancel the resting orders on this underlying, such as BTC.") var underlying: String?
+  @Option(help: "Cancel the resting orders of one expiry, such as BTC-27MAR26, or 27MAR26 with --underlying.")
   var expiry: String?
-  @Option(help: "Cancel all orders on one side: buy or sell.") var side: SideArgument?
+  @Option(help: "Cancel the resting orders on one side: buy or sell.") var side: SideArgument?
   @Flag(help: "Cancel all quotes.") var quotes = false
   @Flag(help: "Cancel all stop and take-profit orders that are waiting or still trying.") var triggers = false
-  @Flag(help: "Cancel all of the account's orders.") var all = false
+  @Flag(
+    help: "Cancel orders and stops alike: all of the account's, or those of the instrument, underlying, expiry or side."
+  )
+  var all = false
+
+  private var hasScope: Bool { instrument != nil || underlying != nil || expiry != nil || side != nil }
 
   func validate() throws {
     let isDate: Bool = expiry.map { (try? TypedTime($0)) != nil } ?? false
@@ -291,7 +296,7 @@ struct CancelSelection: ParsableArguments {
     }
     let given = [
       id != nil, clientId != nil, label != nil, instrument != nil, underlying != nil && !isDate, expiry != nil,
-      side != nil, quotes, triggers, all,
+      side != nil, quotes, triggers, all && !hasScope,
     ].count { $0 }
     if given != 1 {
       throw ValidationError(
@@ -304,11 +309,31 @@ struct CancelSelection: ParsableArguments {
   }
 
   func send(_ signing: SigningOptions, _ seal: SealOptions) async throws {
-    // Where one order is named, the engine refuses if there is none.
-    let nothing: [String: JSONValue] = ["note": .string("no \(triggers ? "triggers" : "orders") to cancel")]
-    try await signing.send(
-      seal: seal, adding: { $0["status"] == "final" && $0["orders"]?.array?.isEmpty == true ? nothing : [:] }
-    ) { terms in [.cancel(try selector(terms))] }
+    var actions: [Action]?
+    var note: String?
+    if hasScope, !all {
+      guard !seal.sealed else {
+        throw CommandFailure(
+          .usage, "a sealed cancel must not read the account, so it cannot leave the stops", hint: "add --all")
+      }
+      let terms = try await signing.terms()
+      let account = try await signing.submit.api()
+        .read(RequestPath("accounts", signing.account().hex), timeout: signing.duration)
+      let cancel = try RestingOrderCancel(selector(terms), of: account, terms: terms)
+      actions = cancel.actions
+      if cancel.stopsKept > 0 { note = "stop and take-profit orders stay; --all cancels them too" }
+    }
+    // An order that has just filled must not keep the others from being cancelled.
+    let mode: TransactionMode = actions?.count ?? 1 > 1 ? .bestEffort : .allOrNothing
+    let adding = { (receipt: JSONValue) -> [String: JSONValue] in
+      // Where one order is named, the engine refuses if there is none.
+      let isEmpty = receipt["status"] == "final" && receipt["orders"]?.array?.isEmpty == true
+      let text = isEmpty ? "no \(triggers ? "triggers" : "orders") to cancel" : note
+      return text.map { ["note": .string($0)] } ?? [:]
+    }
+    try await signing.send(mode: mode, seal: seal, adding: adding) { terms in
+      try actions ?? [.cancel(selector(terms))]
+    }
   }
 
   private func selector(_ terms: NetworkTerms) throws -> CancelSelector {

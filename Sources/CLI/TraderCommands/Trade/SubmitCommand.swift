@@ -72,13 +72,15 @@ struct SubmitCommand: AsyncParsableCommand {
     let terms = try await options.terms(isSealed: seal.sealed)
     let isEncrypted = ActionDocument.encryptsDestinations(document["actions"]?.array ?? [], terms: terms)
     let cipher = isEncrypted ? try await options.destinationCipher(for: opened) : nil
-    let actions = try ActionDocument(document, terms: terms, cipher: cipher)
+    let account = try principal.account(socket: options.socket.socket, key: opened.publicKey)
+    let actions = try await ActionDocument(document, terms: terms, cipher: cipher).withExitDefaults(
+      of: account ?? AccountID(opened.publicKey), at: options.api(isSealed: seal.sealed), terms: terms,
+      isSealed: seal.sealed, timeout: options.timeout.timeout.duration)
     try await options.depositGuard?.check(document["actions"]?.array ?? [])
     for warning in MisleadingValues.warnings(in: document) { Terminal.warn(warning) }
     try await options.report(
       try await options.submit(
         actions.actions, key: opened,
-        account: try principal.account(socket: options.socket.socket, key: opened.publicKey),
-        mode: actions.mode, clientID: actions.clientID, terms: terms, seal: seal))
+        account: account, mode: actions.mode, clientID: actions.clientID, terms: terms, seal: seal))
   }
 }

@@ -267,6 +267,23 @@ import Wire
     #expect(places == ["actions[1].quantity", "actions[2].display", "actions[3].quotes[0].bidQuantity"])
   }
 
+  @Test func onlyTheWordOffDisarmsAProtectionOrALease() throws {
+    let protect = #"{"type":"protect","underlying":"BTC","#
+    let document = try actions(#"{"actions":[\#(protect)"off":true},{"type":"lease","off":true}]}"#)
+    let unlimited = Protection(underlying: try terms.underlying("BTC"), window: Duration64.second)
+    #expect(document.actions == [.protect(unlimited), .lease(span: 0)])
+    #expect(try refusal(protect + #""window":"5s","freeze":"9s"}"#)?.contains("expected one of quantity") == true)
+    #expect(try refusal(protect + #""window":"5s","trades":3,"delta":0}"#)?.contains("delta: must be above") == true)
+    #expect(try refusal(protect + #""off":true,"trades":3}"#)?.contains("trades: unknown key") == true)
+    #expect(try refusal(#"{"type":"lease","span":"0"}"#)?.contains("must be above zero") == true)
+  }
+
+  @Test func anAmendmentNamesOneOrderAndAPositiveTotal() throws {
+    let amend = #"{"type":"amend","order":1,"price":"2","#
+    #expect(try refusal(amend + #""clientId":2}"#)?.contains("either order or clientId") == true)
+    #expect(try refusal(amend + #""total":0}"#)?.contains("must be above zero") == true)
+  }
+
   @Test func triggersAreRead() throws {
     let order = #""instrument":"BTC-27MAR26","side":"sell","quantity":"0.5","price":"90000""#
     let stop = #"{"type":"trigger",\#(order),"timeInForce":"ioc","reduceOnly":true,"#

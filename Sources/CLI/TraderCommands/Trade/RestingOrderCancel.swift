@@ -1,0 +1,48 @@
+// Cancels the resting orders of a selection, and leaves its stops.
+//
+// The network's mass cancels take both. But a trader who clears her bids in an instrument does not mean to leave her position
+// there without its stop. So if the selection has stops, its orders are cancelled by their IDs.
+
+import Clearing
+import Client
+import CommandKit
+import Platform
+import Primitives
+
+struct RestingOrderCancel {
+  let actions: [Action]
+  /// How many stops and take-profits of the selection stay.
+  let stopsKept: Int
+
+  /// `account` is the node's document of the account.
+  init(_ selector: CancelSelector, of account: JSONValue, terms: NetworkTerms) throws(CommandFailure) {
+    func selected(_ list: String) -> [JSONValue] {
+      (account[list]?.array ?? []).filter { Self.isSelected($0, by: selector, terms: terms) }
+    }
+    stopsKept = selected("triggers").count
+    guard stopsKept > 0 else {
+      actions = [.cancel(selector)]
+      return
+    }
+    actions = selected("orders").compactMap { UInt64($0.text("id")) }.map { .cancel(.order($0)) }
+    guard (1...Limits.maxActions).contains(actions.count) else {
+      throw CommandFailure(
+        .failed,
+        actions.isEmpty
+          ? "the selection has only stop and take-profit orders, and they stay"
+          : "the selection has too many orders to cancel them without its stops",
+        hint: "to cancel the stops too, add --all")
+    }
+  }
+
+  private static func isSelected(_ order: JSONValue, by selector: CancelSelector, terms: NetworkTerms) -> Bool {
+    guard let instrument = try? terms.instrument(order.text("instrument")) else { return false }
+    switch selector {
+    case .instrument(let wanted): return instrument == wanted
+    case .underlying(let wanted): return instrument.underlying == wanted
+    case .expiry(let underlying, let expiry): return instrument.underlying == underlying && instrument.expiry == expiry
+    case .side(let side): return Side(name: order.text("side")) == side
+    default: return false
+    }
+  }
+}
