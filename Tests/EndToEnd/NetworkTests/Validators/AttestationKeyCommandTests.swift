@@ -81,7 +81,7 @@ extension NetworkTests {
       let unspecified = ask("validator nominate spare carol 0.0.0.0:7470 --key \(identity)")
       #expect(unspecified.code == 1 && unspecified.error.contains("an address to listen on"), unspecified.summary)
       let loopback = ask("validator nominate spare carol 127.0.0.1:9 --key \(identity)")
-      #expect(loopback.error.contains("warning: 127.0.0.1:9 is a loopback address"), loopback.summary)
+      #expect(loopback.code == 1 && loopback.error.contains("127.0.0.1:9 is a loopback address"), loopback.summary)
     }
   }
 }

@@ -84,7 +84,7 @@ extension NetworkTests {
       try page.expect("Close the books", /"corrections":\[\{"time":.*"amount":"500\.0+"\}\]/)
       try page.expect(
         "Close the books", /(?s)Nothing was reversed.*propose correction.*payouts are held.*propose correction/)
-      try page.expect("Controls", /warning: ETH is halted by the risk manager until 20.*"index under review"/)
+      try page.expect("Controls", /warning: ETH is halted by the risk manager until 20.*"disorderly trading"/)
       try page.expect("Controls", /BTC's initial margin is raised 50 % by a quorum until 20.*"fast market"/)
       try page.expect("Controls", /BTC-22APR26-200000-C +halted/)
       try page.expect("Close the books", /MARGIN USE/)
