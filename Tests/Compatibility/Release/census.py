@@ -1,6 +1,6 @@
 """What a recording holds, so that an incomplete one is never frozen.
 
-The lists are those of protocol version 5. `FrozenBytesTests` checks the same against the code's own registries.
+The lists are those of protocol version 6. `FrozenBytesTests` checks the same against the code's own registries.
 """
 
 import re
@@ -9,15 +9,15 @@ import struct
 from network import Node, digest, require
 from relay import Relays
 
-ACTIONS = {*range(26), 27, 28, 30, 31, 34, 35, 36, 40, 41, *range(210, 221), 225, 230}
-TABLES = {*range(1, 128)}
+ACTIONS = {*range(26), 27, 28, 30, 31, 34, 35, 36, 40, 41, *range(210, 221), 225, 230, 231}
+TABLES = {*range(1, 129), *range(131, 135)}
 MESSAGES: set[tuple[int, ...]] = {
     *[(1, kind) for kind in range(1, 11)],
     *[(1, 11, kind) for kind in range(1, 6)],
     *[(2, kind) for kind in range(9)],
     *[(16, kind) for kind in range(5)],
     *[(20, kind) for kind in range(1, 4)],
-    *[(kind,) for kind in [*range(3, 16), 17, 18, 19, 24, 26, 27, 28, 29, 30]],
+    *[(kind,) for kind in [*range(3, 16), 17, 18, 19, 24, 26, 27, 28, 29, 30, 31, 40]],
 }
 
 

@@ -1,4 +1,4 @@
-"""What happens on `upgraded`, `migrated`, `replaced`, `jailed` and `committee`.
+"""What happens on `upgraded`, `migrated`, `replaced`, `refused`, `jailed` and `committee`.
 
 They have upgrades, validator changes, elections, lost shares and sealed orders.
 """
@@ -12,8 +12,10 @@ from recording import PROTOCOL_VERSION, Recording
 from relay import kind_of
 from scenarios import FOUNDERS, FUTURE, NEAR, decide, last_change, listing, sync_state
 
-JAIL_PERIODS, CEREMONY_MESSAGES, BUNDLES, HELD = 49, 72, 75, 76
+JAIL_PERIODS, CEREMONY_MESSAGES, BUNDLES, HELD, REFUSALS, SILENCE = 49, 72, 75, 76, 133, 134
 COIN = b"\x02"
+# The key of a table that has one record.
+SYSTEM_KEY = b"\0"
 # The end of a lane entry's length, the tag of a share bundle, and a height.
 BUNDLE = re.compile(rb"\x00\x00\xf2..\x00{6}", re.DOTALL)
 
@@ -83,6 +85,21 @@ def replace_validators(net: Recording) -> None:
         net.command(name, "validator", "approve", number)
     wait_for_seat("node5")
     node.root(net.trade("alice", "maker", NEAR, "1", 12_000)["height"])
+    net.stop(*net.processes)
+
+
+def refuse_a_seat(net: Recording) -> None:
+    """Stops while an observer refuses the seat (CHANGE-9) of node3, which is silent since the vote (CHANGE-11)."""
+    say("a refused seat, and a silent validator")
+    create(net)
+    node = net.nodes["node0"]
+    net.add_node("observer0", "observer")
+    net.start("observer0")
+    net.nodes["observer0"].height_above(node.height())
+    net.stop("node3")
+    decide(net, "replace", "node3", "node4", net.account("observer0"), net.addresses["observer0"])
+    wait("the refusal", lambda: net.has_record(REFUSALS, SYSTEM_KEY) and net.has_record(SILENCE, SYSTEM_KEY), 120)
+    node.root(node.height())
     net.stop(*net.processes)
 
 

@@ -1,9 +1,10 @@
-"""What happens on the networks `governed`, `unwound`, `deferred` and `legacy`, which have one validator each.
+"""What happens on `governed`, `unwound`, `repaired`, `deferred` and `legacy`, which have one validator each.
 
-`governed` has every kind of market change, an overdue surface, and an expiry inside a gap. `unwound` ends in the middle
-of a default. `deferred` has open price steps. It stays at protocol version 4, because under later rules a single
-validator cannot move an unusable mark. `legacy` stays at version 3, because only the default rules of that version
-write claims, close-outs and reliefs.
+`governed` has every kind of market change, an overdue surface, and an expiry inside a gap. `repaired` ends in the
+middle of a default, and so does `unwound`, which stays at protocol version 5 to write that version's lost hedges.
+`deferred` has open price steps. It stays at version 4, because under later rules a single validator cannot move an
+unusable mark. `legacy` stays at version 3, because only the default rules of that version write claims, close-outs and
+reliefs.
 """
 
 import time
@@ -12,8 +13,10 @@ from network import require, say, wait
 from recording import PROTOCOL_VERSION, Recording
 from scenarios import ETHER, EXPIRING, FEES, FUTURE, listing, stage_of
 
-CLOSE_OUTS, RELIEFS, OPEN_GAINS, LOST_HEDGES = 36, 37, 79, 109
-LEGACY_VERSION, UNCARRIED_VERSION = 3, 4
+CLOSE_OUTS, RELIEFS, OPEN_GAINS, LOST_HEDGES, REPAIRS = 36, 37, 79, 109, 131
+LEGACY_VERSION, UNCARRIED_VERSION, UNWINDING_VERSION = 3, 4, 5
+# The number of ETH among the underlyings, as keys of records have it.
+ETHER_ID = b"\x01"
 # More than the 10 s without an index that make an outage (LIQ-2).
 OUTAGE_SECONDS = 13
 LATER_ETHER = "ETH-25SEP26"
@@ -78,6 +81,12 @@ def confirm_a_measure(net: Recording) -> None:
     enact(net, "confirm", "BTC", "margin")
 
 
+def doubt_a_price(net: Recording) -> None:
+    """The doubt outlasts the recording (HALT-12)."""
+    say("a price doubt")
+    net.command("bob", "risk", "halt", "ETH", "--doubt-price", "--reason", "index under review")
+
+
 def correct_a_deposit(net: Recording) -> None:
     """Carol's key attests a mistyped deposit. Frank has given most of it away, so he owes the house (CORRECT-4)."""
     say("an attestation key and a correction")
@@ -112,13 +121,29 @@ def postpone_an_unwinding(net: Recording) -> None:
         net.trade(name, "alice", option, "0.01", 200)
     net.trade("bob", "erin", ETHER, "10", 3_500)
     net.trade("maker", "bob", LATER_ETHER, "10", 3_500)
-    # Each round reports 25 points more than the one before, so a jump always awaits confirmation (SURF-4).
+    jump_with_a_doubted_smile(net)
+    wait("Bob's lost hedge", lambda: net.has_record(LOST_HEDGES, net.keys["bob"].public), 10)
+    net.stop("node0")
+
+
+def postpone_a_repair(net: Recording) -> None:
+    """Erin's tear-up takes the futures that hedge node0's short calls, which the house cannot close (STOP-16)."""
+    say("a repair that waits")
+    option = LATER_ETHER + "-5000-C"
+    list_option(net, option)
+    net.trade("alice", "node0", option, "10", 200)
+    net.trade("node0", "erin", ETHER, "10", 3_500)
+    jump_with_a_doubted_smile(net)
+    wait("the open repair", lambda: net.has_record(REPAIRS, net.keys["node0"].public + ETHER_ID), 10)
+    net.stop("node0")
+
+
+def jump_with_a_doubted_smile(net: Recording) -> None:
+    """Each round reports 25 points more than the one before, so a jump always awaits confirmation (SURF-4)."""
     began = time.monotonic()
     net.volatility = lambda: 0.8 + 0.25 * (time.monotonic() - began)
     time.sleep(1)
     net.prices["ETH"] = 10_000
-    wait("Bob's lost hedge", lambda: net.has_record(LOST_HEDGES, net.keys["bob"].public), 10)
-    net.stop("node0")
 
 
 def defer_a_gain(net: Recording) -> None:

@@ -26,6 +26,7 @@ import house
 import interchain
 import laggard
 import scenarios
+import vaulted
 from census import Census
 from network import Failure, Node, require, say, wait
 from recording import Recording
@@ -207,6 +208,13 @@ def record_replacements(executable: Path, scratch: Path, census: Census) -> None
         record_heads(net, census)
 
 
+def record_refusal(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "refused") as net:
+        committee.refuse_a_seat(net)
+        record_heads(net, census)
+    require(committee.REFUSALS in census.tables, "the resharing was over before the nodes stopped")
+
+
 def record_jail(executable: Path, scratch: Path, census: Census) -> None:
     with Recording(executable, scratch / "jailed") as net:
         committee.jail_for_outliers(net)
@@ -220,16 +228,25 @@ def record_governance(executable: Path, scratch: Path, census: Census) -> None:
         house.confirm_a_measure(net)
         house.correct_a_deposit(net)
         house.carry_a_surface(net)
+        house.doubt_a_price(net)
         house.skip_an_expiry(net)
         record_heads(net, census)
 
 
 def record_unwinding(executable: Path, scratch: Path, census: Census) -> None:
     with Recording(executable, scratch / "unwound") as net:
-        house.open_network(net, risk={"surfaceMovePpm": 150_000})
+        house.open_network(net, house.UNWINDING_VERSION, risk={"surfaceMovePpm": 150_000})
         house.postpone_an_unwinding(net)
         record_heads(net, census)
     require(house.LOST_HEDGES in census.tables, "the unwinding was over before the node stopped")
+
+
+def record_repair(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "repaired") as net:
+        house.open_network(net, risk={"surfaceMovePpm": 150_000})
+        house.postpone_a_repair(net)
+        record_heads(net, census)
+    require(house.REPAIRS in census.tables, "the repair was over before the node stopped")
 
 
 def record_deferral(executable: Path, scratch: Path, census: Census) -> None:
@@ -323,13 +340,21 @@ def record_interchain(executable: Path, scratch: Path, census: Census) -> None:
             record_heads(net, census)
 
 
+def record_vault(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "vaulted") as net:
+        vaulted.use_a_vault(net)
+        record_heads(net, census)
+
+
 PARTS = {
     "custody": record_custody,
     "upgrade": record_upgrade,
     "migration": record_migration,
     "replacements": record_replacements,
+    "refusal": record_refusal,
     "governance": record_governance,
     "unwinding": record_unwinding,
+    "repair": record_repair,
     "deferral": record_deferral,
     "crowd": record_crowd,
     "legacy-defaults": record_legacy_defaults,
@@ -338,6 +363,7 @@ PARTS = {
     "ancestor-blocks": record_ancestor_blocks,
     "split-checkpoint": record_split_checkpoint,
     "interchain": record_interchain,
+    "vault": record_vault,
     "market": record_market,
     "jail": record_jail,
 }

@@ -17,7 +17,9 @@ from typing import Any
 from network import Key, Node, Program, free_port, require, sized, wait
 from relay import Filter, Relays
 
-PROTOCOL_VERSION = 5
+PROTOCOL_VERSION = 6
+# The commit of the release, which has its Python package.
+RELEASE_COMMIT = "4c54f02d"
 TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian", "authority"]
 
 

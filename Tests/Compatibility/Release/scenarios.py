@@ -264,7 +264,10 @@ def fill_tables(net: Recording) -> Any:
     del stop["type"]
     net.act("alice", order("buy", FUTURE, "1", 96_000, clientId=1, display="0.1", label=7), node="observer0")
     net.act("alice", {"type": "amend", "clientId": 1, "quantity": "0.9", "price": "96000"})
+    net.act("alice", {"type": "amend", "clientId": 1, "total": "0.8", "price": "96000"})
     net.act("alice", stop | {"type": "trigger"})
+    market_stop = ["--side", "sell", "--instrument", FUTURE, "--quantity", "0.1", "--market", "--stop", 80_000]
+    net.command("alice", "order", "place", *market_stop)
     guarded = order("sell", FUTURE, "0.1", 130_000)
     net.act("alice", {"type": "link", "kind": "oneCancelsOther", "order": guarded, "triggers": [stop]})
     net.act("bob", order("buy", NEAR, "1", None, volatility="0.55"))
@@ -386,8 +389,7 @@ def run_resumed(net: Recording, former: Recording) -> None:
     say("a resumed network")
     net.add_node("node0")
     node, genesis, state = net.nodes["node0"], net.folder / "genesis.json", former.folder / "state"
-    # Releases before protocol version 6 do not ask what vouches for the state.
-    trust = ["--config", former.nodes["node0"].config] if PROTOCOL_VERSION >= 6 else []
+    trust = ["--config", former.nodes["node0"].config]
     net.program.run("genesis", "resume", genesis, "--from", state, "--former", former.folder / "genesis.json", *trust)
     net.adopt_genesis("node0")
     net.program.run("restore", "--config", node.config, "--state", state)

@@ -62,14 +62,21 @@ class LocalChain:
     `finality_seconds` younger, so at first none is.
     """
 
-    def __init__(self, *, block_seconds: float | None = 1, finality_seconds: int = 2, chain_id: int = 1337) -> None:
+    def __init__(
+        self,
+        *,
+        block_seconds: float | None = 1,
+        finality_seconds: int = 2,
+        chain_id: int = 1337,
+        seconds_ahead: int = 0,
+    ) -> None:
         self.chain_id: int = chain_id
         # Each has 1,000 ether and no tokens. The keys are the same in every run.
         self.accounts: list[LocalAccount] = [_account(f"account {index}") for index in range(ACCOUNT_COUNT)]
         # It sends the transactions of `mint`, `fund` and the like, so that they use up nobody else's nonce.
         self.issuer: LocalAccount = _account("issuer")
         balances = {_raw(account): 1_000 * ETHER for account in self.accounts} | {_raw(self.issuer): 10**6 * ETHER}
-        self.node: Node = Node(chain_id, finality_seconds, balances)
+        self.node: Node = Node(chain_id, finality_seconds, balances, seconds_ahead)
         self.web3: Web3 = Web3(_DirectProvider(self.node), middleware=[])
         # The stand-in for USDC, contracts/Token.vy.
         self.token: Contract = self.deploy(self.issuer, compiled("Token"))

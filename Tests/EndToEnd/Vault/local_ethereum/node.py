@@ -16,7 +16,9 @@ GWEI: int = 10**9
 class Node:
     """Its methods take `lock`. Whoever reads several attributes together takes it too."""
 
-    def __init__(self, chain_id: int, finality_seconds: int, balances: Mapping[Address, int]) -> None:
+    def __init__(
+        self, chain_id: int, finality_seconds: int, balances: Mapping[Address, int], seconds_ahead: int
+    ) -> None:
         self.lock: threading.RLock = threading.RLock()
         self.machine: Machine = Machine(chain_id)
         self.pool: Pool = Pool()
@@ -30,7 +32,7 @@ class Node:
         self.base_fee: int = GWEI
         # For how many of the newest blocks the state can be read. geth keeps 128. None keeps all.
         self.kept_states: int | None = None
-        self.seconds_ahead: int = 0
+        self.seconds_ahead: int = seconds_ahead
 
         genesis = self.machine.genesis(self.now(), self.base_fee, balances)
         self.canonical: list[Block] = [genesis]
@@ -54,7 +56,11 @@ class Node:
 
     def mine(self) -> Block:
         with self.lock:
-            block = self._append(is_empty=self.holds_transactions)
+            return self.mine_at(self.now())
+
+    def mine_at(self, moment: int) -> Block:
+        with self.lock:
+            block = self._append(moment, is_empty=self.holds_transactions)
             if not self.is_finality_stalled:
                 self._advance_finality()
             return block
@@ -77,7 +83,7 @@ class Node:
                 if keep_transactions:
                     self.pool.put_back(entry.transaction)
             for _ in range(depth):
-                self._append(is_empty=True)
+                self._append(self.now(), is_empty=True)
             return removed
 
     def fork(self) -> "Node":
@@ -90,8 +96,8 @@ class Node:
             other.places = dict(self.places)
             return other
 
-    def _append(self, is_empty: bool) -> Block:
-        timestamp = max(self.now(), self.head.timestamp)
+    def _append(self, moment: int, is_empty: bool) -> Block:
+        timestamp = max(moment, self.head.timestamp)
         block = self.machine.extend(self.head, timestamp, self.base_fee, [] if is_empty else self.pool.in_order())
         self.canonical.append(block)
         self.by_hash[block.header.hash] = block
