@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Upgrades a network of a released executable to the new one and to its protocol version, during a market replay.
+"""Upgrades a network of a release to the new executable and to any newer protocol version, during a market replay.
 
 deploy/dev/test-upgrade.sh builds the executables and calls this; docs/spec/development/testing.md lists what it checks.
 """
@@ -183,6 +183,16 @@ class Upgrade:
             self.replace(self.validators[1], self.new)
         for node in self.nodes[2:]:
             self.replace(node, self.new)
+        if self.newest == self.released:
+            self.roll_back(self.validators[0])
+
+    def roll_back(self, node: Node) -> None:
+        """Without a new protocol version, the release has to go on with whatever the new executable has stored."""
+        for program in (self.old, self.new):
+            self.replace(node, program)
+            height = node.height_above(self.nodes[-1].height())
+            roots = {one.root(height) for one in self.nodes}
+            self.check(len(roots) == 1, f"{node.name} runs {program.path} again, and agrees on block {height}")
 
     def first_action(self, node: Node, version: int) -> bytes:
         action = FIRST_ACTIONS[version]
