@@ -46,7 +46,7 @@ class Demo:
     def run(self) -> None:
         self.set_up()
         carol: Any = ask("key", "new", "carol", "--unencrypted", "--keystore", self.network.directory / "keys")
-        self.deposit(carol["account"])
+        self.deposit(carol["address"])
         self.withdraw(self.trade())
 
         say("anybody can compare the vault's reserves with the network's books")
@@ -93,7 +93,7 @@ class Demo:
             *("deploy", *self.on_chain, "--node", self.network.socket, "--key", self.key_file(self.deployer), "--json"),
             *("--token", self.chain.token.address, "--guardian", self.guardian.address),
             *("--freezer", self.watcher.address, "--overflow-account", self.network.account("maker1")["account"]),
-            *("--daily-limit", 10_000_000, "--dispute-period", DISPUTE_SECONDS),
+            *("--daily-limit", 10_000_000, "--dispute-period", DISPUTE_SECONDS, "--allow-weak-terms"),
         )
         done = subprocess.run([*VAULT_PROGRAM, *map(str, words)], capture_output=True, text=True, check=False)
         if done.returncode != 0:

@@ -294,7 +294,8 @@ class CcxtOrderTests(TwoTraders):
         with self.assertLogs(level=logging.DEBUG) as logs:
             with self.assertRaises(ccxt.PermissionDenied) as refusal:
                 bot.create_order(symbol, "limit", "sell", 1, price)
-            execute(owner, Delegate(Key(bytes.fromhex(secret)).public, until=datetime.now(UTC) + timedelta(hours=1)))
+            until = datetime.now(UTC) + timedelta(hours=1)
+            execute(owner, Delegate(Key(bytes.fromhex(secret)).public, until=until, order_notional="unlimited"))
             order = patiently(bot.create_order, symbol, "limit", "sell", 1, price)
         self.assertEqual(ids(self.maker.fetch_open_orders(symbol)), [order["id"]])
         self.assertNotIn(secret, f"{logs.output} {refusal.exception} {order} {bot.unchecked!r}")

@@ -70,7 +70,7 @@ class FailoverTests(unittest.IsolatedAsyncioTestCase):
         """ANSWER-3: a block rejects the copy as notAuthorized, and a pruned node cannot rule out an earlier one."""
         net, key = self.net, Key(secrets.token_bytes(32))
         bot = Trader(self.client, key, self.alice.account)
-        execute(self.alice, Delegate(key.public, until=10**9))
+        execute(self.alice, Delegate(key.public, until=10**9, order_notional="unlimited"))
         order = execute(bot, Place("BTC-24JUN26", "buy", 1, 90_000)).orders[0].id
         transaction = bot.sign(Cancel(order=order), lifetime=PATIENCE)
         receipt = self.client.send(transaction)

@@ -42,7 +42,7 @@ class InterchainTests(unittest.TestCase):
         (found,) = self.client.swaps(payer)
         self.assertEqual((found.hash, found.recipient, found.amount), (lock, self.bob.account, 500))
         self.assertEqual(self.rejection(n.SwapRefund(payer, lock)), "tooEarly")
-        execute(self.bob, n.SwapClaim(payer, lock, secret.hex()))
+        execute(self.bob, n.SwapClaim(payer, lock, secret.hex(), revealed=True))
         self.assertEqual(self.client.swaps(payer), [])
         with self.client.stream("interchain", after=locked.height) as events:
             claim = next(event.value for event in events if event.name == "swapClaimed")
@@ -67,7 +67,7 @@ class InterchainTests(unittest.TestCase):
             opened = execute(net.trader("maker1", net.client()), opening)
             self.assertEqual([row.kind for row in opened.payments], ["linkFee"])
         relayer = near.key_file("maker2")
-        deposit = ("--account", n.Key.load(relayer).public, "--amount", "100", "--key", "custodian")
+        deposit = ("--account", n.address(n.Key.load(relayer).public), "--amount", "100", "--key", "custodian")
         far.command("attest", "deposit", "--number", "1", *deposit, "--socket", far.socket)
         relay = ("link", "relay", "--from", near.socket, "--to", far.socket, "--key", str(relayer), "--once")
         near.command(*relay)

@@ -102,7 +102,8 @@ class QueryTests(unittest.TestCase):
     def test_an_account_shows_its_keys_acceptances_and_withdrawals(self) -> None:
         key, end = n.Key(bytes([7]) * 32).public, datetime.now(UTC) + timedelta(hours=1)
         accept = n.AcceptPositions(self.taker.account, {"BTC-24JUN26": -1}, until=end)
-        (number,) = execute(self.maker, n.Delegate(key, until=end), accept, n.Withdraw(100, "iban")).withdrawals
+        delegate = n.Delegate(key, until=end, order_notional="unlimited")
+        (number,) = execute(self.maker, delegate, accept, n.Withdraw(100, "iban")).withdrawals
         details = self.client.account(self.maker.account).details
         self.assertEqual((details.delegations[0].expires_at, details.acceptances[0].positions[0].quantity), (end, -1))
         self.assertIn(self.client.withdrawal(number), self.client.withdrawals(from_=number))

@@ -99,7 +99,7 @@ class FigureTests(RefusalCase):
 class WrongKeyTests(RefusalCase):
     def delegate(self, **terms: Any) -> Key:
         key = Key(os.urandom(32))
-        execute(self.owner, Delegate(key.public, until=FAR_HEIGHT, **terms))
+        execute(self.owner, Delegate(key.public, until=FAR_HEIGHT, **{"order_notional": "unlimited", **terms}))
         return key
 
     def assert_names_owner(self, text: object) -> None:
@@ -148,7 +148,7 @@ class WrongKeyTests(RefusalCase):
         keys = self.net.folder / "refusal-keys"
         self.net.command("key", "new", "bot", "--unencrypted", "--keystore", keys)
         key = Key.load(keys / "bot.key")
-        execute(self.owner, Delegate(key.public, until=FAR_HEIGHT))
+        execute(self.owner, Delegate(key.public, until=FAR_HEIGHT, order_notional="unlimited"))
         cancel = ("cancel", "--all", "--key", str(keys / "bot.key"))
         for arguments in (cancel, (*cancel, "--proven"), ("query", "account", key.public)):
             result = self.command(*arguments)

@@ -138,7 +138,7 @@ class NodeTests(unittest.TestCase):
         with self.assertRaisesRegex(InvalidInput, "is encrypted"):
             Key.load(path)
         terms = ("--for", "1d", "--key", self.net.key_file("alice"), "--socket", self.net.socket, "--timeout", "3m")
-        self.net.command("key", "delegate", key.public, *terms)
+        self.net.command("key", "delegate", key.public, "--order-notional", "unlimited", *terms)
         bot = Trader(self.client, key, self.alice.account)
         order = execute(bot, Place("ETH-24JUN26", "buy", 1, 2000), sealed=True, proof=True).orders[0]
         self.assertIn(order.id, self.client.account(self.alice.account).holdings.orders)

@@ -46,12 +46,14 @@ class DestinationTests(unittest.TestCase):
         self.addCleanup(proxy.stop)
         proxy.edits["/v1/genesis"] = name_sources
         trader = net.trader("bob", self.enterContext(Client(proxy.url, timeout=PATIENCE)))
-        for action in (Withdraw(10, ADDRESS), Withdraw(10, ADDRESS.lower()), Withdraw(10, "iban", source=1)):
+        for action in (Withdraw(10, ADDRESS, 0), Withdraw(10, "reference", source=1, public=True)):
             self.assertIn(action.destination.encode(), trader.sign(action).data)
-        for destination in ("iban", ADDRESS.replace("aA", "Aa"), ADDRESS[:-1], "0x" + "0" * 40):
+        with self.assertRaisesRegex(InvalidInput, "give source: 0 for usdc-vault, 1 for usdc-vaults"):
+            trader.sign(Withdraw(10, ADDRESS))
+        for destination in ("iban", ADDRESS.lower(), ADDRESS.replace("aA", "Aa"), ADDRESS[:-1], "0x" + "0" * 40):
             for call in (trader.sign, trader.submit):
                 with self.assertRaisesRegex(InvalidInput, "the destination of a withdrawal from usdc-vault "):
-                    call(Withdraw(10, destination))
+                    call(Withdraw(10, destination, 0))
 
         # A network can add a source while a client is connected.
         for call in (trader.sign, trader.submit):

@@ -23,7 +23,7 @@ from unittest.mock import patch
 
 from artifacts import released_vault
 from local_chain import USD, LocalChain
-from novation import Client, Key, ReadError, Trader, Withdraw
+from novation import Client, Key, ReadError, Trader, Withdraw, address
 from novation._wire import digest, tagged
 from novation.vault import Vault, Wallet
 from novation.vault._command import main
@@ -95,11 +95,9 @@ class Network:
         self.unused_sources: list[int] = list(range(1, len(SOURCES)))
         self._bank_deposits: itertools.count[int] = itertools.count(1)
         with socket.create_server(("127.0.0.1", 0)) as probe:
-            address = f"127.0.0.1:{probe.getsockname()[1]}"
-        key = json.loads(self._run("init", "--home=node", "--unencrypted", f"--listen={address}", "--json"))[
-            "publicKey"
-        ]
-        roles = (f"--custodian={key}", f"--listing-authority={key}", f"--validator=solo={key}@{address}")
+            listen = f"127.0.0.1:{probe.getsockname()[1]}"
+        key = json.loads(self._run("init", "--home=node", "--unencrypted", f"--listen={listen}", "--json"))["publicKey"]
+        roles = (f"--custodian={key}", f"--listing-authority={key}", f"--validator=solo={key}@{listen}")
         self._run("genesis", "create", "genesis.json", "--name=solo", "--network=test", *roles)
         genesis = self.folder / "genesis.json"
         genesis.write_text(json.dumps(json.loads(genesis.read_text()) | {"custody": {"sources": SOURCES}}))
@@ -116,8 +114,8 @@ class Network:
         self._run("attest", *map(str, arguments), "--key=node/keys/identity.key", f"--socket={self.socket}")
 
     def credit(self, source: int, number: int, account: str, dollars: int) -> None:
-        terms = (f"--source={SOURCES[source]}", f"--number={number}", f"--account={account}", f"--amount={dollars}")
-        self.attest("deposit", *terms)
+        terms = (f"--source={SOURCES[source]}", f"--number={number}", f"--amount={dollars}")
+        self.attest("deposit", *terms, f"--account={address(account)}")
 
     def new_trader(self, dollars: int) -> Trader:
         trader = Trader(self.client, Key(os.urandom(32)))

@@ -30,12 +30,14 @@ class Runbook:
         wrappers = net.folder / "bin"
         wrappers.mkdir()
         option = f'set -- "$@" --ethereum-chain {net.chain.chain_id}'
+        # The local Ethereum has no multi-signature wallet, so the guardian is one key.
+        override = '[ "$1" = deploy ] && set -- "$@" --allow-weak-terms'
         for name, program, condition in (
             ("novation", net.novation, '[ "$1" = vault ]'),
             ("novation-vault", net.vault_program, '[ "$1" != new-key ]'),
         ):
             command = shlex.quote(str(program.path))
-            (wrappers / name).write_text(f'#!/bin/sh\n{condition} && {option}\nexec {command} "$@"\n')
+            (wrappers / name).write_text(f'#!/bin/sh\n{condition} && {option}\n{override}\nexec {command} "$@"\n')
             (wrappers / name).chmod(0o755)
         self.variables: dict[str, str] = net.novation.environment | {
             "PATH": f"{wrappers}:{net.novation.environment['PATH']}",

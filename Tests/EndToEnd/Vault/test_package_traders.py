@@ -6,7 +6,7 @@ from typing import Any
 from artifacts import released_vault
 from eth_typing import HexStr
 from local_chain import USD
-from novation import InvalidInput, Key, NotSent, ReadError, Withdraw
+from novation import Delegate, InvalidInput, Key, NotSent, ReadError, Withdraw, address
 from novation.vault import OutcomeUnknown, Refused, Wallet
 from novation.vault._ethereum import Ethereum
 from novation.vault._ledger import Ledger
@@ -14,20 +14,20 @@ from package_support import DISPUTE_SECONDS, PAYEE, SOURCES, Outcome, VaultCase,
 
 
 class DeploymentTests(VaultCase):
-    def deploy(self, *options: str) -> Outcome:
-        return command(
-            "deploy",
-            *self.ethereum_options(),
+    def deploy(self, *options: str, override: tuple[str, ...] = ("--allow-weak-terms",)) -> Outcome:
+        """The options replace the usual ones of the same names."""
+        usual = (
             f"--node={self.network.socket}",
             f"--key={write_key(self.folder / 'key', bytes(self.user.key))}",
             f"--token={self.chain.token.address}",
             f"--guardian={self.guardian.address}",
-            *("--freezer", self.freezer.address, PAYEE),
             "--daily-limit=5000.5",
             f"--overflow-account={self.trader.account}",
             f"--source={SOURCES[self.source]}",
-            *options,
         )
+        by_name = {option.partition("=")[0]: option for option in (*usual, *options)}
+        freezers = ("--freezer", self.freezer.address, PAYEE)
+        return command("deploy", *self.ethereum_options(), *freezers, *by_name.values(), *override)
 
     def test_it_refuses_wrong_terms_before_it_spends_gas_and_reports_what_is_owed(self) -> None:
         self.mine_each_transaction()
@@ -43,6 +43,12 @@ class DeploymentTests(VaultCase):
             outcome = self.deploy(option)
             self.assertEqual((outcome.code, outcome.errors.count("\n")), (1, 1), outcome.errors)
             self.assertIn(words, outcome.errors)
+        weak = self.deploy("--dispute-period=5", override=())
+        for words in ("no multi-signature", "below custody.networkDaily", "dispute period is", "--allow-weak-terms"):
+            self.assertIn(words, weak.errors)
+        self.assertNotIn("notice period", weak.errors)
+        self.assertIn("no checksum", self.deploy(f"--guardian={PAYEE.lower()}").errors)
+        self.assertIn("more than once", self.deploy(override=("--daily-limit=50005",)).errors)
         self.assertEqual(self.deploy(f"--node={self.folder}/absent.sock").code, 3)
         self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 0)
 
@@ -57,9 +63,6 @@ class DeploymentTests(VaultCase):
         vault = self.chain.contract(document["vault"], released_vault()).functions
         self.assertEqual((vault.SOURCE().call(), vault.daily_limit().call()), (self.source, 5_000_500_000))
         self.assertTrue(vault.freezers(PAYEE).call())
-        for words in ("guardian is no multi-signature", "below custody.networkDaily", "dispute period is under"):
-            self.assertIn(words, outcome.errors)
-        self.assertNotIn("notice period", outcome.errors)
 
         self.assertIn("is not a token", self.deploy(f"--token={document['vault']}").errors)
         self.network.credit(self.source, 1, self.trader.account, 10)
@@ -107,6 +110,11 @@ class TraderTests(VaultCase):
         for recipient, amount in ((account, "9.999999"), (account, 10.5), ("00" * 31 + "01", 10), (PAYEE, 10)):
             with self.assertRaises(InvalidInput):
                 vault.deposit(self.wallet, recipient, amount)  # type: ignore[arg-type]
+        bot = Key(b"\7" * 32).public
+        self.trader.submit(Delegate(bot, until=10**9, scope=["cancel"]))
+        for recipient, words in (("ab" * 32, "no checksum"), (address(bot), "is a delegated key")):
+            with self.assertRaisesRegex(InvalidInput, words):
+                vault.deposit(self.wallet, recipient, 10)
         with self.assertRaisesRegex(Refused, "holds only 100"):
             vault.deposit(self.wallet, account, 101)
         self.chain.mint((penniless := Wallet(b"\1" * 32)).address, 10 * USD)
@@ -145,19 +153,19 @@ class TraderTests(VaultCase):
     def test_a_withdrawal_is_claimed_once_although_a_payer_races_and_the_claim_is_repeated(self) -> None:
         self.create_vault()
         vault = self.connect()
-        for amount, address in (
+        for amount, payee in (
             (1_001, PAYEE),
             (10, vault.address),
             (10, vault.token),
             (10, PAYEE.replace("aA", "Aa")),
         ):
             with self.assertRaises(InvalidInput):
-                vault.withdraw(self.trader, amount, address)
+                vault.withdraw(self.trader, amount, payee)
         with self.assertRaisesRegex(Refused, "not authorised"):
             vault.claim(self.wallet, self.withdraw(100_000))
         self.trader = self.network.new_trader(100)
         with self.assertRaisesRegex(Refused, "another source"):
-            vault.claim(self.wallet, self.trader.submit(Withdraw(10, "iban")).withdrawals[0])
+            vault.claim(self.wallet, self.trader.submit(Withdraw(10, "iban", source=0)).withdrawals[0])
         number = vault.withdraw(self.trader, "25.5", PAYEE)
         withdrawal_id = Ledger(self.network.client).withdrawals([number])[0][number].id
 

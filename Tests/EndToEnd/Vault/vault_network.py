@@ -104,7 +104,7 @@ class VaultNetwork:
             *("--token", self.chain.token.address, "--guardian", self.chain.accounts[0].address),
             *("--freezer", self.watcher_key.address, "--freezer", self.freeze_key.address),
             *("--daily-limit", self._daily_limit, "--overflow-account", self.house.account("operators")),
-            *("--dispute-period", DISPUTE_SECONDS, "--notice-period", NOTICE_SECONDS),
+            *("--dispute-period", DISPUTE_SECONDS, "--notice-period", NOTICE_SECONDS, "--allow-weak-terms"),
         )
         require(done.returncode == 0, f"the deployment failed: {done.stderr}")
         vault = DeployedVault(self.chain, json.loads(done.stdout)["vault"])

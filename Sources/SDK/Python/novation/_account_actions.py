@@ -32,7 +32,7 @@ class Transfer(Action):
 
 @dataclass(frozen=True)
 class Withdraw(Action):
-    """Requests a payout. `source` is an index in `custody.sources` of the genesis.
+    """Requests a payout. `source` is an index in `custody.sources` of the genesis, and is needed if that has several.
 
     `destination` has at most 79 bytes, and is encrypted to the custodian. With `public` everybody can read it for
     ever, which is meant for a reference that the custodian has issued. If the source is a vault, the destination is
@@ -41,7 +41,7 @@ class Withdraw(Action):
 
     amount: Amount
     destination: str
-    source: int = 0
+    source: int | None = None
     _: KW_ONLY
     public: bool = False
 
@@ -53,7 +53,9 @@ class Withdraw(Action):
 
     def _encode_to(self, destination: bytes) -> bytes:
         fields = money(self.amount, "amount") + sized(destination)
-        return b"\4" + fields if self.source == 0 else bytes([210]) + fields + unsigned(self.source, 1, "source")
+        if self.source is None or self.source == 0:
+            return b"\4" + fields
+        return bytes([210]) + fields + unsigned(self.source, 1, "source")
 
 
 @dataclass(frozen=True)
@@ -70,7 +72,7 @@ class CancelWithdrawal(Action):
 class Delegate(Action):
     """Lets the public key `key` sign for the account `until` a time, or through a height.
 
-    `order_notional` limits what one order is worth at the index.
+    `order_notional` limits what one order is worth at the index. The scope "trade" needs it, or the word "unlimited".
     """
 
     key: str
@@ -94,11 +96,19 @@ class Delegate(Action):
             + bytes([scope])
             + unsigned(_ANY_HEIGHT if isinstance(self.until, datetime) else self.until, 8, "until")
             + bytes([len(underlyings), *underlyings])
-            + positive_or_none(self.order_notional, DOLLARS, "order_notional", "sets no limit")
+            + self._limit()
         )
         if isinstance(self.until, datetime):
             return bytes([220]) + terms + timestamp(self.until, "until")
         return bytes([18]) + terms
+
+    def _limit(self) -> bytes:
+        """The network reads 0 as no limit. Only the word asks for that, and never a computed 0 or a missing value."""
+        if self.order_notional is None and "trade" in self.scope:
+            raise InvalidInput('a key that trades needs a limit: give order_notional in dollars, or as "unlimited"')
+        if self.order_notional is None or self.order_notional == "unlimited":
+            return bytes(8)
+        return positive(self.order_notional, DOLLARS, "order_notional")
 
 
 @dataclass(frozen=True)

@@ -1,11 +1,8 @@
 """VAULT-3: a vault pays only to an Ethereum address, and nobody can take back a payment to a mistyped one."""
 
 import re
-from collections.abc import Sequence
 from functools import lru_cache
 
-from ._account_actions import Withdraw
-from ._actions import Action
 from ._errors import InvalidInput
 from ._keccak import keccak256
 
@@ -45,8 +42,12 @@ def ethereum_address(text: str, name: str) -> str:
     return checksummed(text)
 
 
-def check_destinations(actions: Sequence[Action], sources: Sequence[str]) -> None:
-    """`sources` are the names of the network's custody sources, in order."""
-    for action in actions:
-        if isinstance(action, Withdraw) and action.source in range(len(sources)) and is_vault(sources[action.source]):
-            ethereum_address(action.destination, f"the destination of a withdrawal from {sources[action.source]}")
+def require_checksum(text: str, name: str) -> str:
+    """`ethereum_address` for one that nothing else can check, so that one in a single case is refused too."""
+    address = ethereum_address(text, name)
+    if text != address:
+        raise InvalidInput(
+            f"{name} is all in one case, so it has no checksum to show a typing error: "
+            f"copy it with its capitals, or give it as {address} if you have compared every digit"
+        )
+    return address

@@ -9,12 +9,10 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from ._account_actions import Withdraw
 from ._actions import Action, Amend, CreateCombo, MassQuote, Place, Side, encode_actions
 from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
-from ._destinations import check_destinations
 from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, NotSent, ProofError, ReadError
 from ._exit_defaults import require_stated_exits, with_exit_defaults
@@ -31,6 +29,7 @@ from ._transaction import Header, Transaction
 from ._triggers import MARKET_STOP_VERSION, with_fixed_limits
 from ._unfilled import report_unfilled
 from ._wire import Amount, duration
+from ._withdrawals import Withdrawals
 
 T = TypeVar("T")
 
@@ -51,6 +50,7 @@ class Trading:
             raise InvalidInput("key must be a Key: use Key.load for a key file")
         self._client: Queries = client
         self._key: Key = key
+        self._withdrawals: Withdrawals = Withdrawals(client, key)
         self.account: str = key.public if account is None else account_bytes(account, "account").hex()
         # Whether what looks like a mistake raises `InvalidInput`. False skips those checks.
         self.strict: bool = True
@@ -85,8 +85,8 @@ class Trading:
         await self._look_for_market_stops(actions)
         completed = await self._with_present_prices(actions, sealed=sealed)
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
-        await self._look_for_new_sources(actions)
-        check_destinations(actions, self._client._pool.sources)
+        await self._withdrawals.prepare(actions)
+        encoded = self._withdrawals.complete(actions, encoded, client_id)
         if self._needs_check(client_id, allow_far_price):
             await self._guard(client_id).check(actions, sealed=sealed)
         if sealed:
@@ -111,6 +111,11 @@ class Trading:
         The `sign` and `firm_quote` of an `AsyncTrader` cannot read, so they need marks of the last two minutes.
         """
         await self._guard().read_all_marks()
+
+    @operation
+    async def read_custodian(self) -> str:
+        """The key to which a withdrawal's destination is encrypted. `AsyncTrader.sign` needs one of the last minute."""
+        return await self._withdrawals.read_custodian()
 
     def sign(
         self,
@@ -137,9 +142,8 @@ class Trading:
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
         if is_blocking:
-            with suppress(NotSent):
-                run_blocking(self._look_for_new_sources(actions))
-        check_destinations(actions, self._client._pool.sources)
+            run_blocking(self._withdrawals.prepare(actions))
+        encoded = self._withdrawals.complete(actions, encoded, client_id)
         if self._needs_check(client_id, allow_far_price):
             if is_blocking:
                 run_blocking(self._guard(client_id).check(actions))
@@ -268,15 +272,6 @@ class Trading:
         if self._with_known_stops(actions) != list(actions):
             try:
                 await finished(self._client.status())
-            except ReadError as error:
-                raise NotSent(str(error), error.code) from None
-
-    async def _look_for_new_sources(self, actions: Sequence[Action]) -> None:
-        """A source that the network has added since the client connected may be a vault."""
-        known = max(1, len(self._client._pool.sources))
-        if any(isinstance(action, Withdraw) and action.source >= known for action in actions):
-            try:
-                await self._client._read_sources()
             except ReadError as error:
                 raise NotSent(str(error), error.code) from None
 

@@ -4,10 +4,10 @@ import argparse
 import os
 import re
 from collections.abc import Callable
-from typing import NoReturn, TypeVar
+from typing import Any, NoReturn, TypeVar
 
 from .._address import account_bytes
-from .._destinations import VAULT_SOURCE, ethereum_address
+from .._destinations import VAULT_SOURCE, ethereum_address, require_checksum
 from .._endpoint import Endpoint, Trust
 from .._errors import InvalidInput
 from .._wire import DOLLARS, hex32, to_units
@@ -23,7 +23,23 @@ _DAY_SECONDS: int = 86_400
 _FREEZERS_MAX: int = 64
 
 
+class _StoreOnce(argparse.Action):
+    """argparse would keep only the last of an option's values."""
+
+    def __call__(
+        self, parser: argparse.ArgumentParser, namespace: argparse.Namespace, values: object, name: str | None = None
+    ) -> None:
+        given: dict[str, object] = vars(namespace).setdefault("_given", {})
+        if given.setdefault(self.dest, values) != values:
+            parser.error(f"{name} is given more than once, with different values")
+        setattr(namespace, self.dest, values)
+
+
 class _Parser(argparse.ArgumentParser):
+    def __init__(self, **settings: Any) -> None:
+        super().__init__(**settings)
+        self.register("action", None, _StoreOnce)
+
     def error(self, message: str) -> NoReturn:
         message = re.sub(r"(invalid choice|ignored explicit argument).*?( \(choose from .*)?$", r"\1\2", message)
         log(f"error: {message}; see `{self.prog} --help`")
@@ -122,11 +138,11 @@ def _add_terms(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--chain", metavar="ID", type=pin, help="fail unless the network has this chain ID")
     parser.add_argument("--group-key", metavar="KEY", type=pin, help="fail unless the network signs with this key")
     _add(parser, "--token", "ADDRESS", _address, "the USDC contract")
-    _add(parser, "--guardian", "ADDRESS", _address, "the operators' multi-signature wallet")
+    _add(parser, "--guardian", "ADDRESS", _checksummed_address, "the operators' multi-signature wallet")
     parser.add_argument(
         "--freezer",
         metavar="ADDRESS",
-        type=_checked(_address),
+        type=_checked(_checksummed_address),
         nargs="+",
         action="extend",
         required=True,
@@ -139,6 +155,8 @@ def _add_terms(parser: argparse.ArgumentParser) -> None:
     dispute, notice = _decimal(0, 1, _DAY_SECONDS), _decimal(0, 1, 90 * _DAY_SECONDS)
     _add(parser, "--dispute-period", "SECONDS", dispute, "between a request and its payment", str(DISPUTE_SECONDS))
     _add(parser, "--notice-period", "SECONDS", notice, "before a change by the guardian", str(NOTICE_SECONDS))
+    meaning = "allow a guardian that is one key, short periods, or a daily limit below the network's"
+    parser.add_argument("--allow-weak-terms", action="store_true", help=meaning)
     parser.add_argument("--json", action="store_true", help="print one JSON document")
 
 
@@ -192,6 +210,10 @@ def _decimal(places: int, least: int, most: int) -> Callable[[str], int]:
 
 def _address(text: str) -> str:
     return ethereum_address(text, "it")
+
+
+def _checksummed_address(text: str) -> str:
+    return require_checksum(text, "it")
 
 
 def _transaction_hash(text: str) -> str:
