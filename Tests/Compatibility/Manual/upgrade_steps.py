@@ -14,4 +14,36 @@ class UpgradeStep:
     announcement: str
 
 
-UPGRADE_STEPS: tuple[UpgradeStep, ...] = ()
+UPGRADE_STEPS: tuple[UpgradeStep, ...] = (
+    UpgradeStep(
+        "docs/running-a-market.md",
+        old="novation risk halt ETH --reason",
+        new="novation risk halt ETH --trust-price --reason",
+        announcement="--trust-price",
+    ),
+    UpgradeStep(
+        "docs/running-a-market.md",
+        old="WRONG=$(printf '%064d' 0 | tr 0 7)",
+        new="""WRONG=$(novation account sub id "$(printf '%064d' 0 | tr 0 7)" --address)""",
+        announcement="$WRONG",
+    ),
+    UpgradeStep(
+        "docs/swaps.md",
+        old='--secret-file "$D/bob/secret" --key bob',
+        new='--secret-file "$D/bob/secret" --revealed --key bob',
+        announcement="--revealed",
+    ),
+    # No test here runs the next two examples.
+    UpgradeStep(
+        "docs/running-a-node.md",
+        old="key_host: gateway",
+        new="custodian: CUSTODIAN_PUBLIC_KEY, listing_authority: LISTING_PUBLIC_KEY",
+        announcement="key_host",
+    ),
+    UpgradeStep(
+        "docs/python.md",
+        old="vault.deposit(wallet, alice.account, 500)",
+        new="vault.deposit(wallet, address(alice.account), 500)",
+        announcement="vault.deposit",
+    ),
+)
