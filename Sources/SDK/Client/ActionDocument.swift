@@ -3,7 +3,6 @@
 public import ClearingModel
 public import Platform
 import Primitives
-import Wire
 
 /// `{"clientId": 7, "mode": "allOrNothing", "actions": [{"type": "place", ...}, ...]}`. Every key is checked: an unknown
 /// one is refused, since a misspelt "postOnly" would otherwise cost money.
@@ -90,8 +89,8 @@ public struct ActionDocument: Sendable {
     case "delegate", "revoke": return try delegation(entry, at: place, terms)
     case "bid", "backstop", "fund": return try protection(entry, at: place)
     case "setState": return try setState(entry, at: place, terms)
-    case "createCombo": return .createCombo(try legs(entry, at: place, terms))
-    case "negotiate": return .negotiate(try uses(entry, at: place))
+    case "createCombo": return try createCombo(entry, at: place, terms)
+    case "negotiate": return try negotiate(entry, at: place)
     case "trigger": return .trigger(try trigger(entry, at: place, terms))
     case "link": return .linked(try linked(entry, at: place, terms))
     case "openSubAccount", "transferPositions", "acceptPositions", "setMarginMode":
@@ -133,42 +132,6 @@ public struct ActionDocument: Sendable {
       instrument: try terms.instrument(try fields.text("instrument")),
       bidPrice: bid ? try fields.money("bidPrice") : 0, bidQuantity: bid ? try fields.quantity("bidQuantity") : 0,
       askPrice: ask ? try fields.money("askPrice") : 0, askQuantity: ask ? try fields.quantity("askQuantity") : 0)
-  }
-
-  /// `{"legs": [{"instrument": ..., "ratio": "-2"}, ...]}`; the engine wants them in the order of its instruments.
-  private static func legs(
-    _ entry: JSONValue, at place: String, _ terms: NetworkTerms
-  ) throws(CommandFailure) -> [ComboLeg] {
-    _ = try JSONFields(entry, at: place, allowed: ["type", "legs"])
-    guard let list = entry["legs"]?.array, (2...Limits.maxComboLegs).contains(list.count) else {
-      throw CommandFailure(.failed, "\(place).legs: expected a list of 2 to \(Limits.maxComboLegs) legs")
-    }
-    var legs: [ComboLeg] = []
-    for (index, leg) in list.enumerated() {
-      let fields = try JSONFields(leg, at: "\(place).legs[\(index)]", allowed: ["instrument", "ratio"])
-      guard let ratio = Int64(try fields.text("ratio")) else {
-        throw fields.refusal("ratio", "expected a whole number such as -1")
-      }
-      legs.append(ComboLeg(instrument: try terms.instrument(try fields.text("instrument")), ratio: ratio))
-    }
-    return ComboLeg.sorted(legs)
-  }
-
-  /// Firm quotes by their canonical bytes, as their makers gave them away.
-  private static func uses(_ entry: JSONValue, at place: String) throws(CommandFailure) -> [QuoteUse] {
-    _ = try JSONFields(entry, at: place, allowed: ["type", "quotes"])
-    guard let list = entry["quotes"]?.array, (1...Limits.maxFirmQuotes).contains(list.count) else {
-      throw CommandFailure(.failed, "\(place).quotes: expected a list of 1 to \(Limits.maxFirmQuotes) firm quotes")
-    }
-    var uses: [QuoteUse] = []
-    for (index, use) in list.enumerated() {
-      let fields = try JSONFields(use, at: "\(place).quotes[\(index)]", allowed: ["bytes", "quantity"])
-      guard let bytes = Hex.decode(try fields.text("bytes")),
-        let quote = try? WireReader.decode(FirmQuote.self, from: bytes)
-      else { throw fields.refusal("bytes", "expected the bytes of a firm quote in hexadecimal digits") }
-      uses.append(QuoteUse(quote: quote, quantity: try fields.quantity("quantity")))
-    }
-    return uses
   }
 
   /// `{"type": "delegate", "key": ..., "scope": ["trade"], "until": 12345, "underlyings": ["BTC"], "orderNotional": "5000"}`
@@ -265,6 +228,11 @@ public struct ActionDocument: Sendable {
   static func order(
     _ entry: JSONValue, at place: String, _ terms: NetworkTerms
   ) throws(CommandFailure) -> PlaceOrder {
+    guard entry["legs"] == nil else {
+      throw CommandFailure(
+        .failed, "\(place).legs: only a place action that is submitted at once and unsealed can have legs",
+        hint: "give the combo's name as its instrument")
+    }
     let fields = try JSONFields(
       entry, at: place,
       allowed: [
@@ -381,16 +349,6 @@ extension InstrumentState {
   public init?(name: String) {
     guard let state: InstrumentState = TypedName.match(name, cases: Self.settable) else { return nil }
     self = state
-  }
-}
-
-extension ComboLeg {
-  /// As the engine names them: ascending, with the first one bought. A combo with the opposite signs is the same one
-  /// seen from the other side.
-  public static func sorted(_ legs: [ComboLeg]) -> [ComboLeg] {
-    let legs = legs.sorted { $0.instrument < $1.instrument }
-    guard let first = legs.first, first.ratio < 0 else { return legs }
-    return legs.map { ComboLeg(instrument: $0.instrument, ratio: $0.ratio == .min ? .max : -$0.ratio) }
   }
 }
 

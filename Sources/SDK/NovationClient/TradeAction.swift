@@ -71,6 +71,21 @@ public struct TradeAction: Sendable {
       ])
   }
 
+  /// A limit order for 2 to 8 legs, in any order and with any signs. Its buyer buys the legs with positive ratios, sells the
+  /// others, and pays `price` for each contract. Only `Trader.submit` takes it, and creates the combo if there is none.
+  /// The receipt and amendments use that combo's own side, quantity and price.
+  public static func place(
+    _ side: Side, _ quantity: FixedDecimal, ofLegs legs: [(instrument: String, ratio: Int)], at price: FixedDecimal,
+    timeInForce: TimeInForce = .goodTillCancelled, postOnly: Bool = false, clientID: UInt64? = nil
+  ) -> TradeAction {
+    let order = place(
+      side, quantity, of: "", at: price, timeInForce: timeInForce, postOnly: postOnly, clientID: clientID)
+    var members: [String: JSONValue] = order.document.object ?? [:]
+    members["instrument"] = nil
+    members["legs"] = .array(legs.map { ["instrument": .string($0.instrument), "ratio": text($0.ratio)] })
+    return TradeAction("place", members)
+  }
+
   /// Gives an order a new price and remaining quantity. Only a smaller quantity at the same price keeps its priority.
   /// A quantity of 0 is invalid.
   public static func amend(order: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {

@@ -130,7 +130,7 @@ enum Sample {
     {"type":"cancelWithdrawal","withdrawal":1}
     {"type":"attest","number":1,"account":"\(account)","amount":"5"},{"type":"attest","withdrawal":1,"paid":true}
     {"type":"bid","account":"\(account)","sharePpm":500000,"leastReward":"1"}
-    {"type":"createCombo","legs":[{\(future),"ratio":"-1"},{\(call),"ratio":"2"}]}
+    {"type":"createCombo","legs":[{\(future),"ratio":"1"},{\(call),"ratio":"-2"}]}
     {"type":"negotiate","quotes":[{"bytes":"\(Hex.encode(quote.wireBytes))","quantity":"0.1"}]}
     {"type":"delegate","key":"\(account)","scope":["trade"],"until":99,"underlyings":["BTC"],"orderNotional":"5"}
     {"type":"delegate","key":"\(account)","scope":["cancel"],"expiresAt":"2027-03-26T08:00:00Z"}

@@ -35,7 +35,11 @@ struct OrderCommand: AsyncParsableCommand {
     )
 
     @Option(help: "buy or sell.") var side: SideArgument
-    @Option(help: "Instrument, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String
+    @Option(help: "Instrument, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String = ""
+    @Option(
+      help: "Instead of --instrument: a spread's leg as NAME:RATIO, negative if its buyer sells it; repeatable.",
+      transform: ComboLegArgument.read)
+    var leg: [ComboLegArgument] = []
     @Option(help: "Contracts, at most 3 decimals.") var quantity: QuantityArgument
     @Option(help: "Limit price in USD per contract, such as 2000.5. A combo's may be negative.")
     var price: MoneyArgument?
@@ -66,6 +70,7 @@ struct OrderCommand: AsyncParsableCommand {
 
     func validate() throws {
       try seal.validate(with: signing.submit)
+      try validateLegs()
       if (timeInForce == .gtt) != (goodTill != nil) {
         throw ValidationError("--good-till and --time-in-force gtt must be used together.")
       }
@@ -93,7 +98,7 @@ struct OrderCommand: AsyncParsableCommand {
         throw ValidationError(
           "--post-only needs an order that can rest in the book, which \(timeInForce.rawValue) cannot.")
       }
-      if let price, price.value < 0, !instrument.uppercased().contains("COMBO") {
+      if let price, price.value < 0, leg.isEmpty, !instrument.uppercased().contains("COMBO") {
         throw ValidationError("--price is \(price), but only a combo's price may be negative.")
       }
       _ = try end()
@@ -138,6 +143,12 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+      let key = try signing.key.open(socket: signing.submit.socket.socket)
+      let order = leg.isEmpty ? self : try await inCombo(signedBy: key)
+      try await order.send(signedBy: key)
+    }
+
+    private func send(signedBy key: any KeyHolder) async throws {
       let end = try end()
       let keepsTrying = isStopWithoutLimit ? try await market.hasMarketStops(by: signing, isSealed: seal.sealed) : false
       guard !market.market || force == .gtc || keepsTrying else {
@@ -158,11 +169,11 @@ struct OrderCommand: AsyncParsableCommand {
       let text = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: onlyCloses) }
       let note: [String: JSONValue] = text.map { ["note": .string($0)] } ?? [:]
       var shortfall: CommandFailure?
-      let adding = { (receipt: JSONValue) -> [String: JSONValue] in
+      let adding = { (receipt: JSONValue) async -> [String: JSONValue] in
         if tradesAtMarket { shortfall = MarketOptions.shortfall(in: receipt) }
-        return receipt["proof"]?.object == nil ? note : [:]
+        return receipt["proof"]?.object == nil ? note.merging(await legFacts()) { $1 } : [:]
       }
-      try await signing.send(seal: seal, adding: adding) { terms in
+      try await signing.send(with: key, seal: seal, adding: adding) { terms in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
           throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")

@@ -20,7 +20,8 @@ struct SubmitCommand: AsyncParsableCommand {
           {"type": "cancel", "order": "17"}]}
       An action's type is \(ActionDocument.types). The type link places linked orders, such as a bracket. What \
       `novation link` sends to another network has the type interchain. An amend gives either the remaining \
-      quantity, or a total that includes what has filled.
+      quantity, or a total that includes what has filled. Instead of an instrument, a place can give a spread's \
+      "legs", each with its instrument and ratio.
 
       A signed transaction may have been sent before. If this attempt is refused, its outcome is therefore unknown \
       (exit code 4), unless the node shows that it never executes.
@@ -73,7 +74,12 @@ struct SubmitCommand: AsyncParsableCommand {
     let isEncrypted = ActionDocument.encryptsDestinations(document["actions"]?.array ?? [], terms: terms)
     let cipher = isEncrypted ? try await options.destinationCipher(for: opened) : nil
     let account = try principal.account(socket: options.socket.socket, key: opened.publicKey)
-    let actions = try await ActionDocument(document, terms: terms, cipher: cipher).withExitDefaults(
+    let directory = ComboDirectory(
+      api: try options.api(isSealed: seal.sealed), terms: terms, key: opened, account: account,
+      timeout: options.timeout.timeout.duration)
+    let named =
+      seal.sealed ? document : try await ActionDocument.namingCombos(in: document, terms: terms, directory: directory)
+    let actions = try await ActionDocument(named, terms: terms, cipher: cipher).withExitDefaults(
       of: account ?? AccountID(opened.publicKey), at: options.api(isSealed: seal.sealed), terms: terms,
       isSealed: seal.sealed, timeout: options.timeout.timeout.duration)
     try await options.depositGuard?.check(document["actions"]?.array ?? [])
