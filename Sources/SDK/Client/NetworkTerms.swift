@@ -38,9 +38,14 @@ public struct NetworkTerms: Sendable {
     return NetworkTerms(chain: chain, underlyings: symbols.map { UnderlyingTerms(symbol: $0) }, sources: sources)
   }
 
-  /// The first one where none is named.
+  /// The only one where none is named. Of several, the first could be a vault that has been replaced.
   public func source(_ name: String?) throws(CommandFailure) -> SourceID {
-    guard let name else { return 0 }
+    guard let name else {
+      if sources.count < 2 { return 0 }
+      throw CommandFailure(
+        .failed, "nothing was sent: this network has several funding sources",
+        hint: "give one of \(sources.joined(separator: ", ")) as --source, or as \"source\" in JSON")
+    }
     guard let place = sources.firstIndex(of: name), let id = SourceID(exactly: place) else {
       throw CommandFailure(
         .failed, "\"\(printable(name))\" is not a funding source of this network",

@@ -55,12 +55,6 @@ extension ValidatorCommand.Propose {
       let socket = options.signing.submit.socket
       try await requireVersion(of: socket.api)
       let terms = try await NetworkTerms.load(from: socket.api, timeout: options.signing.duration)
-      // A payout's record does not say which source has paid, so the network could not refuse a wrong one.
-      guard payout == nil || source != nil || terms.sources.count < 2 else {
-        throw CommandFailure(
-          .failed, "a payout's correction must name the funding source that has paid",
-          hint: "nothing was sent; add --source with one of \(terms.sources.joined(separator: ", "))")
-      }
       let sourceID = try terms.source(source)
       let keys = KeyLocator(socket: socket.socket)
       if let newAccount {

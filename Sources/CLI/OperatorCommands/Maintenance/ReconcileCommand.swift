@@ -57,7 +57,7 @@ struct ReconcileCommand: AsyncParsableCommand {
       commandName: "payout", abstract: "Debit a withdrawal that was requested in a dropped block and paid.",
       discussion: "The house's fee account advances what the account cannot pay. From version 4, the account owes it.")
     @OptionGroup var booking: Booking
-    @Option(help: "Funding source that paid, as named in the genesis. (default: the first)") var source: String?
+    @Option(help: "Funding source that paid, as named in the genesis. (default: the only one)") var source: String?
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {

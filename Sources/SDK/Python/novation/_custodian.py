@@ -8,8 +8,8 @@ from typing import Any
 from ._documents import parse
 from ._errors import ProofError, malformed_as
 from ._node import Request
-from ._trees import check_record, require
-from ._verifier import Verifier, _request
+from ._trees import require
+from ._verifier import Verifier, record_request
 from ._wire import Reader, hex32, tagged
 
 # Makes a request of any node whose answer the function accepts, and gives that function's result.
@@ -50,7 +50,7 @@ class Custodian:
         return key
 
     async def _record(self, table: int, read: Callable[[bytes], Any]) -> Any:
-        return await self._fetch(Request("/v1/records", {"proof": "true"}, _request(table, _SINGLETON)), read)
+        return await self._fetch(Request("/v1/records", {"proof": "true"}, record_request(table, _SINGLETON)), read)
 
 
 def _stated_key(reply: bytes) -> str:
@@ -95,20 +95,9 @@ def _skip_market_name(reader: Reader) -> None:
                 reader.fields(_LISTING_RULE_LAYOUT)
 
 
-def _proven(verifier: Verifier, answer: bytes, table: int) -> tuple[int, bytes | None]:
-    """The certified height, and the table's only record if it has one."""
-    reader = Reader(answer)
-    statement = reader.take(88)
-    verifier._check_signature(statement, reader.take(64))
-    reader.take(len(_request(table, _SINGLETON)))
-    value = reader.sized() if reader.integer("B") else None
-    check_record(statement[-32:], table, _SINGLETON, value, reader.rest())
-    return Reader(statement).integer("16xQ"), value
-
-
 def _recent_height(verifier: Verifier, answer: bytes) -> int:
     with malformed_as(ProofError, "the proof of the time"):
-        height, totals = _proven(verifier, answer, _TOTALS)
+        height, totals = verifier._record_or_absence(answer, _TOTALS, _SINGLETON)
         seconds = Reader(totals or b"").integer("8xq") / 10**9
         require(time.time() - seconds <= _AGE_SECONDS_MAX, "the proof is old: use another node, and check the clock")
         return height
@@ -117,7 +106,7 @@ def _recent_height(verifier: Verifier, answer: bytes) -> int:
 def _present_key(verifier: Verifier, founder: bytes, least_height: int, answer: bytes) -> str:
     """From the record of the market's amendments. A network that has never been amended proves that it has none."""
     with malformed_as(ProofError, "the proof of the custodian"):
-        height, amendments = _proven(verifier, answer, _AMENDMENTS)
+        height, amendments = verifier._record_or_absence(answer, _AMENDMENTS, _SINGLETON)
         require(height >= least_height, "the proof of the custodian is old")
         if amendments is None:
             return founder.hex()

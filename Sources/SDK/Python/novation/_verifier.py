@@ -30,17 +30,17 @@ _HEADERS_MAX: int = 4096
 _SEALING_PROOF_AGE_MAX: timedelta = timedelta(minutes=1)
 
 
-def _request(table: int, key: bytes) -> bytes:
+def record_request(table: int, key: bytes) -> bytes:
     return counted([bytes([table]) + sized(key)])
 
 
 # The body of the `POST /v1/records` whose answer `Verifier.underlyings` reads.
-UNDERLYINGS_REQUEST: bytes = _request(*_BLOCK)
+UNDERLYINGS_REQUEST: bytes = record_request(*_BLOCK)
 
 
 def combo_request(combo: int) -> bytes:
     """Likewise for `Verifier.combo_legs`."""
-    return _request(_COMBOS, struct.pack("<Q", combo))
+    return record_request(_COMBOS, struct.pack("<Q", combo))
 
 
 @dataclass(frozen=True)
@@ -147,14 +147,20 @@ class Verifier:
             return dict(reader.fields("Qq") for _ in reader.count())
 
     def _record(self, answer: bytes, table: int, key: bytes) -> bytes:
+        _, value = self._record_or_absence(answer, table, key)
+        if value is None:
+            raise ProofError(f"the node has no such record of table {table}")
+        return value
+
+    def _record_or_absence(self, answer: bytes, table: int, key: bytes) -> tuple[int, bytes | None]:
+        """The certified height, and the record if that state has it."""
         reader = Reader(answer)
         statement = reader.take(88)
         self._check_signature(statement, reader.take(64))
-        reader.take(len(_request(table, key)))
-        require(reader.integer("B") == 1, f"the node has no such record of table {table}")
-        value = reader.sized()
+        reader.take(len(record_request(table, key)))
+        value = reader.sized() if reader.integer("B") else None
         check_record(statement[-32:], table, key, value, reader.rest())
-        return value
+        return Reader(statement).integer("16xQ"), value
 
     def _check_signature(self, statement: bytes, signature: bytes) -> None:
         try:

@@ -72,6 +72,7 @@ def _deploy(options: Namespace) -> None:
         daily_limit=options.daily_limit,
         dispute_period=options.dispute_period,
         notice_period=options.notice_period,
+        allows_weak_terms=options.allow_weak_terms,
     )
     with Client(options.node, chain_id=options.chain, group_key=options.group_key) as client:
         done = deploy(plan, client, _ethereum(options), wallet)

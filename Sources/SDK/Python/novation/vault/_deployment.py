@@ -36,6 +36,7 @@ class Plan:
     daily_limit: int
     dispute_period: int
     notice_period: int
+    allows_weak_terms: bool
 
 
 @dataclass(frozen=True)
@@ -59,11 +60,11 @@ def deploy(plan: Plan, client: Client, ethereum: Ethereum, wallet: Wallet) -> De
         raise InvalidInput(f"the source {plan.source} has been used, and a new vault needs a new one")
     ethereum.check_chain()
     _check_token(ethereum, plan.token)
+    if not plan.allows_weak_terms and (weaknesses := _weaknesses(plan, custody, ethereum)):
+        raise InvalidInput(f"{'; '.join(weaknesses)}: change the terms, or add --allow-weak-terms")
 
     log(f"chain ID {terms.network.chain_id}")
     log(f"group key {terms.network.group_key}")
-    for warning in _warnings(plan, custody, ethereum):
-        log(f"warning: {warning}")
     address, transaction = transact(ethereum, wallet, creation(terms, plan.freezers), _created, _TIMEOUT_SECONDS)
     # If the next reads fail, the operator still needs the address.
     log(f"created the contract {address} in transaction {transaction}")
@@ -149,18 +150,18 @@ def _check_token(ethereum: Ethereum, token: str) -> None:
         raise InvalidInput(f"the token {token} has {decimals} decimals, not {_DECIMALS}")
 
 
-def _warnings(plan: Plan, custody: Custody, ethereum: Ethereum) -> list[str]:
-    warnings = []
+def _weaknesses(plan: Plan, custody: Custody, ethereum: Ethereum) -> list[str]:
+    found = []
     if not ethereum.code(plan.guardian):
-        warnings.append("the guardian is no multi-signature wallet: it has no code, so one key can take all funds")
+        found.append("the guardian is no multi-signature wallet: it has no code, so one key can take all funds")
     if plan.daily_limit < custody.network_daily:
         limit = dollars(custody.network_daily)
-        warnings.append(f"the daily limit is below custody.networkDaily of {limit}, so withdrawals may return unpaid")
+        found.append(f"the daily limit is below custody.networkDaily of {limit}, so withdrawals may return unpaid")
     if plan.dispute_period < DISPUTE_SECONDS:
-        warnings.append(f"the dispute period is under {DISPUTE_SECONDS} s, which leaves watchers little time")
+        found.append(f"the dispute period is under {DISPUTE_SECONDS} s, which leaves watchers little time")
     if plan.notice_period < NOTICE_SECONDS:
-        warnings.append(f"the notice period is under {NOTICE_SECONDS} s, which leaves traders little time to withdraw")
-    return warnings
+        found.append(f"the notice period is under {NOTICE_SECONDS} s, which leaves traders little time to withdraw")
+    return found
 
 
 def _created(receipt: Document) -> tuple[str, str]:

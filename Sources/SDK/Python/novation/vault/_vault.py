@@ -17,6 +17,7 @@ from ._ethereum import Call, Ethereum
 from ._events import deposit_number, payouts
 from ._ledger import Ledger, Withdrawal
 from ._payable import dollars, payment_fault, request_call
+from ._recipients import check_recipient
 from ._sending import POLL_SECONDS, transact
 from ._token import Token
 from ._wallet import Wallet
@@ -56,9 +57,10 @@ class Vault:
         # The address of the vault's USDC.
         self.token: str = self._report().terms.token
 
-    def deposit(self, wallet: Wallet, account: str, amount: Amount) -> Deposit:
+    def deposit(self, wallet: Wallet, account: str, amount: Amount, *, strict: bool = True) -> Deposit:
         """Pays at least 10 USDC from the wallet, which the network credits to `account` once Ethereum has finalized it.
 
+        While it is `strict`, it opens a new account only for an address, and not for a delegated key.
         Unless the vault may already take that much, a first transaction approves exactly the amount.
         After `OutcomeUnknown`, look up its `hash` before you deposit again. After any other `NovationError`, no tokens
         have moved.
@@ -75,6 +77,8 @@ class Vault:
         # The attesters would credit the overflow account (VAULT-8).
         if ledger.books(report.terms.source).is_full and not ledger.has_account(recipient):
             raise Refused("the network can open no more accounts: deposit to an existing one", "full")
+        if strict:
+            check_recipient(self._client, account)
 
         ethereum = self._contract.ethereum
         token = Token(ethereum, self.token)
