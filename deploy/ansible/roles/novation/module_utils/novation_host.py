@@ -76,8 +76,6 @@ class Host:
 
     def restart(self, unit: str) -> str:
         """Starts or restarts a unit. Returns why that failed, or an empty string."""
-        # The units of 0.4.0 have a start limit, towards which even intended starts count.
-        self.run("systemctl", "reset-failed", unit)
         if self.run("systemctl", "restart", unit)[0]:
             return ""
         return f"{unit} does not start. Its log ends with:\n{self.log(unit)}"

@@ -77,7 +77,7 @@ def declare_ready(host: Host, key: str, seconds: int) -> str:
         status = host.ask("status")
         if not status or status["syncing"]:
             return "The node is not in sync."
-        # A node of 0.5.0 has no such check, and neither has one of a network that cannot heal.
+        # A node of a network that cannot heal has no such check.
         own = [row for row in status.get("healing", {}).get("standbys", []) if row["publicKey"] == key]
         return "\n".join(found["reason"] for row in own for found in row["obstacles"] if found["kind"] != "standing")
 

@@ -9,8 +9,6 @@ from typing import Any
 from .novation_host import FEEDER, NODE, Host
 
 POLL_SECONDS = 0.5
-# Price rounds last a second, so a feeder that works shows in the chain within this time.
-PRICE_SECONDS = 3
 # A feeder that has stopped counts for up to six seconds more, because its node still publishes its last line.
 LAPSE_SECONDS = 7
 # A smaller network needs every validator for each block.
@@ -108,23 +106,9 @@ class Departure:
         if not verdict:
             return [{"kind": "blocks", "reason": "the node does not answer whether it is safe to stop"}]
         if "obstacles" not in verdict:
-            return self._obstacles_of_earlier_release(status)
+            return [{"kind": "blocks", "reason": "the node is more than one release older; install each one in turn"}]
         self._warnings = [found["reason"] for found in verdict.get("warnings", [])]
         return list(verdict["obstacles"])
-
-    def _obstacles_of_earlier_release(self, status: dict[str, Any]) -> list[dict[str, str]]:
-        """A node of 0.5.0, which an upgrade has to stop, says nothing about prices."""
-        verdict = status["safeToStop"]
-        found = [] if verdict["safe"] else [{"kind": "blocks", "reason": verdict["reason"]}]
-        scarce = [row["name"] for row in open_markets(status) if row["fedValidators"] <= status["quorum"]]
-        if status["role"] != "validator" or not scarce:
-            return found
-        contribution = Contribution(self._host, status["index"])
-        contribution.look()
-        time.sleep(PRICE_SECONDS)
-        contribution.look()
-        reason = f"without this validator, too few publish prices for {', '.join(scarce)}; check the others' feeders"
-        return [*found, {"kind": "prices", "reason": reason}] if contribution.has_priced else found
 
 
 class Return:
