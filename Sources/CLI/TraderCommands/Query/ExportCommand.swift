@@ -50,7 +50,8 @@ struct ExportCommand: AsyncParsableCommand {
 
   struct Settlements: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "settlements", abstract: "Export the settlement of each position at expiry.")
+      commandName: "settlements", abstract: "Export the settlement of each position at expiry.",
+      discussion: "The quantity is the position that was settled, negative for a short one.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let columns = ["height", "time", "sequence", "instrument", "price", "account", "quantity", "amount"]
@@ -94,7 +95,7 @@ struct ExportCommand: AsyncParsableCommand {
       discussion: """
         The amount column is the cash received (negative if paid), excluding the fee; balance is the cash after \
         the row. A futures trade has no amount: its P&L is realised when the position is closed, in a separate \
-        row of type gain.
+        row of type gain. The quantities of an instrument add up to the position.
         """)
     @OptionGroup var options: ExportOptions
 
@@ -116,7 +117,7 @@ struct ExportCommand: AsyncParsableCommand {
       }
       var rows: [(event: JSONValue, balance: Amount)] = []
       let last = try await options.read(types: [], account: account, through: UInt64(clamping: height)) {
-        rows.append(($0, 0))
+        rows.append((Self.withChangeOfPosition($0), 0))
       }
       for place in rows.indices.reversed() {
         rows[place].balance = balance
@@ -130,6 +131,14 @@ struct ExportCommand: AsyncParsableCommand {
         sheet.add(beforeBalance.map { event[$0] } + [cash] + afterBalance.map { event[$0] })
       }
       sheet.end(through: last)
+    }
+
+    /// A settlement's event has the position that it ends, and every other event the change of a position.
+    private static func withChangeOfPosition(_ event: JSONValue) -> JSONValue {
+      guard event["type"] == "settlement", var members = event.object else { return event }
+      let position = event.text("quantity")
+      members["quantity"] = .string(position.hasPrefix("-") ? String(position.dropFirst()) : "-" + position)
+      return .object(members)
     }
 
     private static func money(_ value: JSONValue?) -> Amount? {

@@ -1,6 +1,5 @@
-// An option chain from what a node tells of instruments and prices: marks, and what they imply.
+// An option chain from what a node tells of instruments, prices and Greeks.
 
-import APIModel
 import CommandKit
 import Platform
 import Pricing
@@ -11,6 +10,16 @@ struct OptionChain {
   let oracle: JSONValue
   /// Why the underlying cannot be traded.
   let warnings: [String]
+  /// By expiry.
+  let valuations: [String: ExpiryValuation]
+
+  /// The expiries of which the node has Greeks, given its answer about the instruments.
+  static func pricedExpiries(in instruments: JSONValue) -> Set<String> {
+    let priced = (instruments["instruments"]?.array ?? []).filter {
+      $0["markPrice"]?.string != nil && !["settling", "settled"].contains($0.text("state"))
+    }
+    return Set(priced.map { $0.text("expiry") })
+  }
 
   /// One expiry, or all of them.
   func document(_ underlying: String, expiry wanted: String?) throws -> JSONValue {
@@ -64,19 +73,20 @@ struct OptionChain {
 
   private func slice(of options: [JSONValue], expiry: String, feed: JSONValue) -> JSONValue {
     let prices = feed["expiries"]?.array?.first { $0.text("expiry") == expiry }
-    let forward = prices?.text("forward") ?? ""
+    let valuation = valuations[expiry]
+    let forward = valuation?.forward ?? prices?.text("forward") ?? ""
     let left = ISO8601.parse(expiry).flatMap { end in
       ISO8601.parse(oracle.text("marketTime")).flatMap { end.subtracting($0) }
     }
     let nanoseconds = max(0, left ?? 0)
     let strikes = Dictionary(grouping: options) { Decimal.parse($0.text("strike"), scale: Decimal.moneyScale) ?? 0 }
-    let price = Decimal.parse(forward, scale: Decimal.moneyScale)
+    let contracts = valuation?.contracts ?? [:]
+    let implied = valuation.flatMap { ImpliedVolatility($0, remaining: nanoseconds) }
     let rows = strikes.keys.sorted().map { strike -> JSONValue in
       let options = strikes[strike] ?? []
-      let volatility = price.flatMap { Self.volatility(options, strike, forward: $0, nanoseconds) }
       func side(_ kind: String) -> JSONValue {
         guard let option = options.first(where: { $0.text("kind") == kind }) else { return .null }
-        return Self.side(option, strike, forward: price, nanoseconds, volatility)
+        return Self.side(option, strike, valued: contracts[option.text("name")], implied)
       }
       return [
         "strike": .string(Decimal.format(strike, scale: Decimal.moneyScale)), "call": side("call"), "put": side("put"),
@@ -89,45 +99,24 @@ struct OptionChain {
     ]
   }
 
-  private static func volatility(
-    _ options: [JSONValue], _ strike: Price, forward: Price, _ nanoseconds: Int64
-  ) -> Int64? {
-    func mark(_ kind: String) -> Price? {
-      options.first { $0.text("kind") == kind }.flatMap {
-        Decimal.parse($0.text("markPrice"), scale: Decimal.moneyScale)
-      }
-    }
-    return ImpliedVolatility(forward: forward, strike: strike, nanoseconds: nanoseconds)
-      .ofMarks(call: mark("call"), put: mark("put"))
-  }
-
-  /// The prices of one option, and the Greeks at a volatility; null where there is none.
+  /// The prices of one option, with the node's volatility and Greeks; null where there are none.
   private static func side(
-    _ option: JSONValue, _ strike: Price, forward: Price?, _ nanoseconds: Int64, _ volatility: Int64?
+    _ option: JSONValue, _ strike: Price, valued: ExpiryValuation.Contract?, _ implied: ImpliedVolatility?
   ) -> JSONValue {
+    func figure(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }
     var members: [String: JSONValue] = [
-      "instrument": .string(option.text("name")), "mark": option["markPrice"] ?? .null, "volatility": .null,
-      "delta": .null, "gamma": .null, "vega": .null, "theta": .null,
+      "instrument": .string(option.text("name")), "mark": figure(valued?.markPrice ?? option["markPrice"]?.string),
+      "volatility": figure(valued?.volatility), "delta": figure(valued?.delta), "gamma": figure(valued?.gamma),
+      "vega": figure(valued?.vegaPerPoint), "theta": figure(valued?.thetaPerDay),
       "openInterest": .string(option.text("openInterest")),
     ]
     let kind: OptionKind = option.text("kind") == "call" ? .call : .put
     for (name, key) in [("bid", "bestBid"), ("ask", "bestAsk")] {
-      var implied: Int64?
-      if let forward, let price: Price = Decimal.parse(option.text(key), scale: Decimal.moneyScale) {
-        implied = ImpliedVolatility(forward: forward, strike: strike, nanoseconds: nanoseconds).of(kind, at: price)
-      }
+      let price = Decimal.parse(option.text(key), scale: Decimal.moneyScale)
+      let volatility = price.flatMap { implied?.of(kind, strike: strike, at: $0) }
       members[name] = option[key] ?? .null
-      members[name + "Volatility"] = implied.flatMap { $0 > 0 ? .string(Decimal.format($0, scale: 9)) : nil } ?? .null
+      members[name + "Volatility"] = figure(volatility.flatMap { $0 > 0 ? Decimal.format($0, scale: 9) : nil })
     }
-    guard let forward, let volatility else { return .object(members) }
-    let value = TheoreticalPrice.evaluate(
-      kind, forward: forward, strike: strike, nanoseconds: nanoseconds, volatility: volatility)
-    // A mark without time value implies none: the option is too deep in or out of the money to tell.
-    if volatility > 0 { members["volatility"] = .string(Decimal.format(volatility, scale: 9)) }
-    members["delta"] = .string(Decimal.format(value.delta, scale: TheoreticalPrice.deltaScale))
-    members["gamma"] = .string(Decimal.format(value.gamma, scale: TheoreticalPrice.gammaScale))
-    members["vega"] = .string(Decimal.format(value.vegaPerPoint, scale: TheoreticalPrice.vegaScale))
-    members["theta"] = .string(Decimal.format(value.thetaPerDay, scale: TheoreticalPrice.thetaPerDayScale))
     return .object(members)
   }
 }

@@ -74,7 +74,7 @@ struct ChainCommand: AsyncParsableCommand {
     commandName: "chain",
     abstract: "Show the option chain: bids, asks, marks, implied volatility, open interest and Greeks.",
     discussion: """
-      Implied volatility (IV) and Greeks are derived from mark prices with the model of `novation price`. Greeks \
+      The forward, the marks' implied volatility (IV) and the Greeks are those of `novation query greeks`. Greeks \
       are those of one long contract, with vega per volatility point and theta per day. Open interest (OI) is in contracts. Calls and \
       puts are side by side if the terminal is wide enough.
       """)
@@ -84,12 +84,19 @@ struct ChainCommand: AsyncParsableCommand {
   @OptionGroup var options: WatchOptions
 
   func run() async throws {
+    let feed = ValuationFeed()
+    let reader = Task { [self] in
+      await feed.follow(underlying, from: options.socket.api.client, isPatient: options.isLive)
+    }
+    defer { reader.cancel() }
     try await options.run({
       let instruments = try await options.read(RequestPath("instruments").with("underlying", underlying))
       let oracle = try await options.read(RequestPath("oracle"))
       let market = await MarketWarnings(asking: options.socket.api, underlying: underlying.uppercased())
-      return try OptionChain(instruments: instruments, oracle: oracle, warnings: market.sentences).document(
-        underlying.uppercased(), expiry: expiry?.uppercased())
+      let valuations = try await feed.valuations(awaiting: OptionChain.pricedExpiries(in: instruments))
+      let chain = OptionChain(
+        instruments: instruments, oracle: oracle, warnings: market.sentences, valuations: valuations)
+      return try chain.document(underlying.uppercased(), expiry: expiry?.uppercased())
     }) { OptionChainView.render($0, $1) }
   }
 }

@@ -45,10 +45,11 @@ final class AccountPageRoute: Sendable {
   private func market() async throws -> PageMarket {
     try await markets.value { [api] in
       let status = try await api.status()
-      let (instruments, oracle) = try await api.host.readLocal { replica in
-        (api.catalog.views(of: replica.clearing, root: replica.point(.local).root), replica.clearing.oracle())
+      let (instruments, oracle, prices) = try await api.host.readLocal { replica in
+        let instruments = api.catalog.views(of: replica.clearing, root: replica.point(.local).root)
+        return (instruments, replica.clearing.oracle(), ExpiryMarkets(replica.clearing))
       }
-      return try await offLoop { PageMarket(status: status, instruments: instruments, oracle: oracle) }
+      return try await offLoop { PageMarket(status: status, instruments: instruments, oracle: oracle, markets: prices) }
     }
   }
 }

@@ -21,11 +21,13 @@ final class PageMarket: Sendable {
   /// By underlying and then by expiry.
   let series: [Series]
   private let oracle: OracleView
+  private let markets: ExpiryMarkets
   private let written: Mutex<[String: String]> = Mutex([:])
 
-  init(status: StatusDocument, instruments: [InstrumentView], oracle: OracleView) {
+  init(status: StatusDocument, instruments: [InstrumentView], oracle: OracleView, markets: ExpiryMarkets) {
     self.status = status
     self.oracle = oracle
+    self.markets = markets
     let listed = instruments.filter { $0.state != .settled && !$0.id.isCombo }
     series = Dictionary(grouping: listed) { FeedKey($0.id.underlying, $0.expiry) }
       .sorted { ($0.key.underlying, $0.key.expiry) < ($1.key.underlying, $1.key.expiry) }
@@ -41,7 +43,7 @@ final class PageMarket: Sendable {
   func chain(of series: Series) -> String {
     if let html = written.withLock({ $0[series.name] }) { return html }
     let surface = oracle.feeds.first { $0.underlying == series.symbol && $0.expiry == series.expiry }
-    let chain = ExpiryChain(series.instruments, expiry: series.expiry, surface: surface, at: oracle.marketTime)
+    let chain = ExpiryChain(series.instruments, surface: surface, markets: markets)
     let html = "<p><b>\(escaped(series.name))</b> <span class=quiet>\(chain.facts)</span></p>" + chain.table
     written.withLock { $0[series.name] = html }
     return html

@@ -16,7 +16,7 @@ struct DashboardChains {
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry).sorted(by: { $0.key < $1.key }) {
       guard shown < ExpiryChain.instrumentsMax else { return text + HTML.nothing("Later expiries are not shown.") }
       let surface: FeedView? = surfaces.first { $0.expiry == expiry }
-      let chain = ExpiryChain(series, expiry: expiry, surface: surface, at: data.marketTime)
+      let chain = ExpiryChain(series, surface: surface, markets: data.markets)
       text += "<details id=x-\(escaped(symbol))-\(expiry / Duration64.hour)\(shown == 0 ? " open" : "")>"
       text += "<summary>\(ExpiryName.format(expiry)) <span class=quiet>\(chain.facts)</span></summary>"
       text += "\(chain.table)</details>"

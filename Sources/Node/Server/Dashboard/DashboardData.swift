@@ -27,7 +27,7 @@ struct DashboardData: Sendable {
   var blocksCounted: Int
   var instruments: [InstrumentView]
   var feeds: [FeedView]
-  var marketTime: Timestamp
+  var markets: ExpiryMarkets
   var funds: FundsView
   var inLiquidation: Int
   var recent: RecentEvents
@@ -57,8 +57,8 @@ struct DashboardData: Sendable {
         silence: index < traffic.count ? traffic[index].heardAt.map { now - $0 } : nil, led: led.each[index])
     }
     instruments = replica.clearing.instruments()
-    let oracle: OracleView = replica.clearing.oracle()
-    (feeds, marketTime) = (oracle.feeds, oracle.marketTime)
+    feeds = replica.clearing.oracle().feeds
+    markets = ExpiryMarkets(replica.clearing)
     funds = replica.clearing.funds(required: host.stressLoss(replica))
     inLiquidation = replica.clearing.defaults.count
     recent = host.recent

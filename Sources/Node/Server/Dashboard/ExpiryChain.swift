@@ -1,6 +1,5 @@
 // The option chain of one expiry, as the dashboard and the account page show it.
 
-import APIModel
 import Clearing
 import Platform
 import Primitives
@@ -11,19 +10,20 @@ struct ExpiryChain {
 
   private let series: [InstrumentView]
   private let surface: FeedView?
-  private let timeLeft: Int64
+  /// In the settlement window, its forward is the expected settlement price, and that of `surface` is not.
+  private let market: ExpiryMarket?
 
-  init(_ series: [InstrumentView], expiry: Timestamp, surface: FeedView?, at marketTime: Timestamp) {
+  init(_ series: [InstrumentView], surface: FeedView?, markets: ExpiryMarkets) {
     self.series = series
     self.surface = surface
-    timeLeft = max(0, expiry.subtracting(marketTime) ?? 0)
+    market = series.first.flatMap(markets.market)
   }
 
   /// The state of the surface, the forward and the future, as one line of HTML.
   var facts: String {
     let facts: [String?] = [
       surface.flatMap { $0.origin.isCarried ? "<b class=warn>\($0.origin.rawValue) surface</b>" : nil },
-      surface.map { "forward \(HTML.usd($0.price))" }, series.first { !$0.kind.isOption }.map(summary(ofFuture:)),
+      market.map { "forward \(HTML.usd($0.forward))" }, series.first { !$0.kind.isOption }.map(summary(ofFuture:)),
     ]
     return facts.compactMap { $0 }.joined(separator: ", ")
   }
@@ -40,10 +40,7 @@ struct ExpiryChain {
     let rows: [[HTML.Cell]] = strikes.sorted { $0.key < $1.key }.map { (strike, pair) -> [HTML.Cell] in
       let call: InstrumentView? = pair.first { $0.kind == .call }
       let put: InstrumentView? = pair.first { $0.kind == .put }
-      let implied: Int64? = surface.flatMap {
-        ImpliedVolatility(forward: $0.price, strike: strike, nanoseconds: timeLeft)
-          .ofMarks(call: call?.markPrice, put: put?.markPrice)
-      }
+      let implied: Int64? = pair.first { !$0.state.hasExpired }.flatMap { market?.greeks($0.id)?.volatility }
       let volatility: String = implied.flatMap { $0 > 0 ? HTML.percent($0 / 1_000) : nil } ?? "-"
       let middle: [HTML.Cell] = [.init(HumanText.decimal(price(strike)), "strike"), .init(volatility, "iv")]
       return side(call) + middle + side(put)
