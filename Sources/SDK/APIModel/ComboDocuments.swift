@@ -10,8 +10,8 @@ public struct ComboLegDocument: Codable, Hashable, Sendable {
 }
 
 public struct ComboDocument: Codable, Sendable {
-  /// As in transactions. Nodes of release 0.2.0 leave it out.
-  public var id: String?
+  /// As in transactions.
+  public var id: String
   /// Such as BTC-COMBO-7; it stands where an instrument is asked for.
   public var name: String
   public var legs: [ComboLegDocument]

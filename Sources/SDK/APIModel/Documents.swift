@@ -166,8 +166,8 @@ public struct StatusDocument: Codable, Sendable {
   public var stateRoot: String
   /// Null until the first group key exists.
   @Nullable public var groupKey: String?
-  /// How often the group key has been replaced. Nil only in the answer of a version 1 node.
-  public var groupKeyGeneration: UInt32?
+  /// How often the group key has been replaced.
+  public var groupKeyGeneration: UInt32
   public var role: String
   @Nullable public var index: Int?
   /// Null for a validator, and for an observer that is not to become one.
@@ -191,8 +191,8 @@ public struct StatusDocument: Codable, Sendable {
   public var clockRate: UInt64
   public var uptimeSeconds: Int64
   public var version: String
-  /// "quick" or "release". Absent in the answers of releases before 0.4.0.
-  public var build: String?
+  /// "quick" or "release".
+  public var build: String
   /// Of the protocol: the one in force, the newest that this node runs, and what is decided (rules V10 to V14).
   public var protocolVersion: UInt32
   public var newestProtocolVersion: UInt32
@@ -201,23 +201,20 @@ public struct StatusDocument: Codable, Sendable {
   public var marginNoticeEnd: String?
   /// GOV-2: changes of the market whose notice is running. Absent while there are none.
   public var notices: [MarketChangeDocument]?
-  /// Absent in the answers of a version 1 release, like `safeToStop`.
+  /// Absent on the trading listener, like `safeToStop`, `healing` and `ledger`.
   public var shares: SharesDocument?
   public var safeToStop: SafeToStopDocument?
-  /// Absent where no rule replaces a validator, while the node catches up, and in the answers of releases before 0.6.0.
+  /// Absent where no rule replaces a validator, and while the node catches up.
   public var healing: HealingDocument?
   /// Absent as well if the ledger cannot be read.
   public var ledger: LedgerForecast?
-  /// Absent in the answers of a version 1 release.
-  public var sealing: SealingStatusDocument?
-  /// Absent in the answers of a version 1 release.
-  public var fallback: FallbackDocument?
+  public var sealing: SealingStatusDocument
+  public var fallback: FallbackDocument
   /// Absent unless the network has links or shards, or is a shard.
   public var interchain: InterchainStatus?
-  /// Absent in the answers of releases before 0.3.0, like `marketWarnings`.
-  public var underlyings: [UnderlyingStatus]?
+  public var underlyings: [UnderlyingStatus]
   /// Why underlyings cannot be traded, the worst first. `warnings` is about the node, and does not repeat these.
-  public var marketWarnings: [String]?
+  public var marketWarnings: [String]
   /// About gap allowances that permit no leverage, or no more. Absent while there are none.
   public var allowanceWarnings: [String]?
   /// About carried surfaces, and about prices that depend on one source. Absent while there are none.
@@ -228,15 +225,15 @@ public struct StatusDocument: Codable, Sendable {
 
   public init(
     chainId: String, name: String, network: String, height: UInt64, view: UInt64, epoch: UInt64, stateRoot: String,
-    groupKey: String? = nil, groupKeyGeneration: UInt32? = nil, role: String, index: Int? = nil,
+    groupKey: String? = nil, groupKeyGeneration: UInt32, role: String, index: Int? = nil,
     standby: Standby? = nil, syncing: Bool, sync: Sync? = nil, peers: Int, observers: Int, validators: Int, quorum: Int,
     finality: Finality, certifiedHeight: UInt64, storedHeight: UInt64, totals: Totals, marketTime: String,
-    clockRate: UInt64, uptimeSeconds: Int64, version: String, build: String? = nil,
+    clockRate: UInt64, uptimeSeconds: Int64, version: String, build: String,
     protocolVersion: UInt32, newestProtocolVersion: UInt32,
     upgrade: Upgrade? = nil, marginNoticeEnd: String? = nil, notices: [MarketChangeDocument]? = nil,
     shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
-    ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
-    interchain: InterchainStatus? = nil, underlyings: [UnderlyingStatus]? = nil, marketWarnings: [String]? = nil,
+    ledger: LedgerForecast? = nil, sealing: SealingStatusDocument, fallback: FallbackDocument,
+    interchain: InterchainStatus? = nil, underlyings: [UnderlyingStatus], marketWarnings: [String],
     allowanceWarnings: [String]? = nil, priceWarnings: [String]? = nil, warnings: [String], consistency: String
   ) {
     self.chainId = chainId
@@ -333,30 +330,11 @@ public struct MarginDocument: Codable, Sendable {
   /// From protocol version 4: the equity below which the house closes positions at once.
   public var stopLevel: String?
   /// The most that can be withdrawn or transferred now, and the `BindingRule` that would refuse more. Like `gaps`, they are
-  /// absent for the house's own accounts and pools, and in the answers of releases up to 0.4.0.
+  /// absent for the house's own accounts and pools.
   public var withdrawable: String?
   public var withdrawableLimitedBy: String?
   /// By underlying. Empty where no gap allowance applies.
   public var gaps: [AccountGapDocument]?
-}
-
-extension MarginDocument {
-  /// A version 1 node has no outage add-on, and leaves it out.
-  public init(from decoder: any Decoder) throws {
-    let members = try decoder.container(keyedBy: CodingKeys.self)
-    mode = try members.decode(String.self, forKey: .mode)
-    equity = try members.decode(String.self, forKey: .equity)
-    initial = try members.decode(String.self, forKey: .initial)
-    maintenance = try members.decode(String.self, forKey: .maintenance)
-    excess = try members.decode(String.self, forKey: .excess)
-    outageAddOn = try members.decodeIfPresent(String.self, forKey: .outageAddOn) ?? "0.000000"
-    announcedMaintenance = try members.decodeIfPresent(String.self, forKey: .announcedMaintenance)
-    noticeEnd = try members.decodeIfPresent(String.self, forKey: .noticeEnd)
-    stopLevel = try members.decodeIfPresent(String.self, forKey: .stopLevel)
-    withdrawable = try members.decodeIfPresent(String.self, forKey: .withdrawable)
-    withdrawableLimitedBy = try members.decodeIfPresent(String.self, forKey: .withdrawableLimitedBy)
-    gaps = try members.decodeIfPresent([AccountGapDocument].self, forKey: .gaps)
-  }
 }
 
 /// What an account would owe after a fall or a rise of up to a third, and what all accounts have left of the allowance.
@@ -477,8 +455,8 @@ public struct DelegationDocument: Codable, Sendable {
 }
 
 public struct InstrumentDocument: Codable, Sendable {
-  /// As in transactions. Nodes of release 0.2.0 leave it out.
-  public var id: String?
+  /// As in transactions.
+  public var id: String
   public var name: String
   public var kind: String
   public var underlying: String
@@ -637,10 +615,10 @@ public struct OracleDocument: Codable, Sendable {
     public var volatilities: [String]
     /// Null where none is fitted.
     @Nullable public var surface: Surface?
-    /// observed | carried | overdue (CARRY-2, CARRY-4). Absent in the answers of releases before 0.5.0, like `observedAt`.
-    public var origin: String?
+    /// observed | carried | overdue (CARRY-2, CARRY-4).
+    public var origin: String
     /// The real time of `round`, in which a quorum last reported this expiry.
-    public var observedAt: String?
+    public var observedAt: String
     /// The forward that the validators have reported. Present only while `forward` trails it (BASIS-1).
     public var reportedForward: String?
   }
@@ -697,8 +675,7 @@ public struct FundsDocument: Codable, Sendable {
   public var insurance: String
   public var houseCapital: String
   public var defaultFund: String
-  /// Absent in the answers of earlier releases.
-  public var earnedFees: String?
+  public var earnedFees: String
   public var claims: String
   /// What default fund and house capital should be at the present positions and prices.
   public var required: String
@@ -725,8 +702,7 @@ public struct BlockDocument: Codable, Sendable {
   public var timestamp: String
   public var view: UInt64
   public var leader: Int
-  /// Nil only in the answer of a version 1 release.
-  public var leaderBy: LeaderChoice?
+  public var leaderBy: LeaderChoice
   public var transactions: [String]
   /// Final blocks are read from this node's own ledger: "local".
   public var consistency: String
@@ -857,7 +833,7 @@ public struct ProofDocument: Codable, Sendable {
   public var records: [Record]
   /// Left out where there is no such account.
   public var solvency: Solvency?
-  /// Only for a delayed withdrawal: the record with the engine's time. Released verifiers refuse it among `records`.
+  /// Only for a delayed withdrawal: the record with the engine's time.
   public var totals: Record?
   public var stateRoot: String
   public var certificate: CertificateDocument
@@ -876,10 +852,10 @@ public struct FillDocument: Codable, Sendable {
   public var quantity: String
   /// Account of the resting order that was met.
   public var maker: String
-  /// The sender's side and fee. Like `trade`, absent only in the answers of a version 1 release.
-  public var side: String?
-  public var fee: String?
-  public var trade: UInt64?
+  /// The sender's side and fee.
+  public var side: String
+  public var fee: String
+  public var trade: UInt64
   /// The sender's order; left out for a negotiated trade.
   public var order: String?
 }

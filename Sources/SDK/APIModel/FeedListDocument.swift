@@ -28,13 +28,14 @@ public struct FeedListDocument: Codable, Sendable {
     }
   }
 
-  /// The node's clock, by which it judges lines. Released nodes leave it out.
-  public var time: String?
+  /// The node's clock, by which it judges lines.
+  public var time: String
   public var marketTime: String
   public var protocolVersion: UInt32
   public var underlyings: [Underlying]
 
-  public init(marketTime: String, protocolVersion: UInt32, underlyings: [Underlying]) {
+  public init(time: String, marketTime: String, protocolVersion: UInt32, underlyings: [Underlying]) {
+    self.time = time
     self.marketTime = marketTime
     self.protocolVersion = protocolVersion
     self.underlyings = underlyings

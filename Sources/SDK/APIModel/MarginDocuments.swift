@@ -54,9 +54,8 @@ public struct MarginAnswerDocument: Codable, Sendable {
   public var after: MarginDocument
   /// Whether equity covers the initial margin afterwards.
   public var covered: Bool
-  /// Whether it covers the outage add-on as well, which new risk and withdrawals require. Nil only in the answer of a
-  /// version 1 node.
-  public var coversOutageAddOn: Bool?
+  /// Whether it covers the outage add-on as well, which new risk and withdrawals require.
+  public var coversOutageAddOn: Bool
   /// Whether the engine would accept the payment, the trades and the orders now, under all of its rules. Absent for a pool.
   public var accepted: Bool?
   public var refusal: Refusal?

@@ -38,13 +38,14 @@ public struct SafeToStopDocument: Codable, Sendable {
   public var safe: Bool
   /// The first obstacle, or why it is safe.
   public var reason: String
-  /// Absent in the answers of releases before 0.6.0, like `warnings`. Their `safe` says nothing about prices.
-  public var obstacles: [SafetyConcern]?
-  public var warnings: [SafetyConcern]?
+  public var obstacles: [SafetyConcern]
+  public var warnings: [SafetyConcern]
 
-  public init(safe: Bool, reason: String) {
-    self.safe = safe
-    self.reason = reason
+  public init(_ verdict: SafetyVerdict, reasonIfSafe: String) {
+    safe = verdict.obstacles.isEmpty
+    reason = verdict.obstacles.first?.reason ?? reasonIfSafe
+    obstacles = verdict.obstacles
+    warnings = verdict.warnings
   }
 }
 

@@ -6,6 +6,8 @@ public struct UnderlyingStatus: Codable, Sendable {
     case open
     /// The node's own prices are old, and it cannot tell yet whether the network's are.
     case unknown
+    /// A measure admits only orders that reduce a position.
+    case reduceOnly
     case unpriced
     case disputed
     case stale
@@ -20,16 +22,16 @@ public struct UnderlyingStatus: Codable, Sendable {
   @Nullable public var fedValidators: Int?
   /// One sentence for people, with the likely cause. Null while the underlying is open.
   @Nullable public var warning: String?
-  /// Those in force. Absent in the answers of 0.3.0.
-  public var measures: [MeasureDocument]?
-  /// Absent while no open expiry has a surface, and in the answers of releases before 0.5.0.
+  /// Those in force.
+  public var measures: [MeasureDocument]
+  /// Absent while no open expiry has a surface.
   public var surface: SurfaceStatus?
   /// Absent unless this node is a validator whose feeder tells, and always on the trading listener.
   public var feeder: FeederSources?
 
   public init(
     name: String, condition: Condition, priceAgeSeconds: Int64?, fedValidators: Int?, warning: String?,
-    measures: [MeasureDocument]? = nil, surface: SurfaceStatus? = nil
+    measures: [MeasureDocument] = [], surface: SurfaceStatus? = nil
   ) {
     self.name = name
     self.condition = condition

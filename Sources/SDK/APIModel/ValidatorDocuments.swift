@@ -31,8 +31,8 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var votes: Int
     /// Whether it holds a share of the group key; where that is unknown, whether it was dealt one. Null before there is a key.
     @Nullable public var share: Bool?
-    /// held | missing | unknown, by its own word to this node (SHARE-6); absent in the answers of a version 1 release.
-    public var shareState: String?
+    /// held | missing | unknown, by its own word to this node (SHARE-6).
+    public var shareState: String
     /// As everybody computes it from final blocks (rules H1 to H7), unlike `health`.
     public var record: Record
     /// USD that it has posted, and whether its key is barred: through a block, or for ever where there is none.
@@ -50,7 +50,7 @@ public struct ValidatorsDocument: Codable, Sendable {
       index: Int, name: String, publicKey: String, address: String, operatorName: String, network: String,
       country: String, version: String, protocolVersion: UInt32? = nil, state: String, connected: Bool, health: String,
       silentMilliseconds: Double? = nil, roundTripMilliseconds: Double? = nil, pathsMilliseconds: [Double?],
-      leader: Bool, proposed: Int, votes: Int, share: Bool? = nil, shareState: String? = nil, record: Record,
+      leader: Bool, proposed: Int, votes: Int, share: Bool? = nil, shareState: String, record: Record,
       bond: String, jailed: Bool, jailedThrough: UInt64? = nil, offences: Int, operatorKey: String? = nil,
       attestationKey: String? = nil
     ) {
@@ -137,16 +137,16 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var operatorKey: String?
     /// The key that will attest deposits and payments for it (ATTEST-1); absent if there is none.
     public var attestationKey: String?
-    /// As its operator says, and empty where it does not. They are absent in the answers of earlier releases.
-    public var operatorName: String?
-    public var network: String?
-    public var country: String?
+    /// As its operator says, and empty where it does not.
+    public var operatorName: String
+    public var network: String
+    public var country: String
     /// A sentence that says why it cannot take another operator's seat (HEAL-2); absent if it can.
     public var restriction: String?
 
     public init(
       name: String, publicKey: String, address: String, state: String, nominations: Int, restEpochs: UInt32,
-      removals: UInt32, failures: UInt32, leavesSeat: Bool
+      removals: UInt32, failures: UInt32, leavesSeat: Bool, operatorName: String, network: String, country: String
     ) {
       self.name = name
       self.publicKey = publicKey
@@ -157,6 +157,9 @@ public struct ValidatorsDocument: Codable, Sendable {
       self.removals = removals
       self.failures = failures
       self.leavesSeat = leavesSeat
+      self.operatorName = operatorName
+      self.network = network
+      self.country = country
     }
   }
 
@@ -167,8 +170,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     /// | measure | correction
     public var kind: String
     public var summary: String
-    /// Absent in the answers of earlier releases.
-    public var values: [ChangedValue]?
+    public var values: [ChangedValue]
     /// Names of validators.
     public var proposer: String
     public var approvals: [String]
@@ -183,21 +185,20 @@ public struct ValidatorsDocument: Codable, Sendable {
     /// Key generations for it that failed and count against it (CHANGE-5). It is dropped at the latest when they reach
     /// `attemptsAllowed`.
     public var failures: UInt32
-    /// What it waits for, as one of the words of `ChangeStage`. This and the following are absent in the answers of earlier
-    /// releases.
-    public var stage: String?
+    /// What it waits for, as one of the words of `ChangeStage`.
+    public var stage: String
     /// The names of those who hold it up. A newcomer has its proposed name.
-    public var awaited: [String]?
+    public var awaited: [String]
     /// Absent for a change that is not one of the committee.
     public var attemptsAllowed: UInt32?
     /// proposal | evidence | health
-    public var cause: String?
+    public var cause: String
 
     public init(
-      id: UInt64, kind: String, summary: String, values: [ChangedValue]? = nil, proposer: String, approvals: [String],
+      id: UInt64, kind: String, summary: String, values: [ChangedValue], proposer: String, approvals: [String],
       needed: Int, state: String,
       waitsFor: String, proposedAt: UInt64, approvedAt: UInt64? = nil, scheduledAt: UInt64? = nil, failures: UInt32,
-      stage: String? = nil, awaited: [String]? = nil, attemptsAllowed: UInt32? = nil, cause: String? = nil
+      stage: String, awaited: [String], attemptsAllowed: UInt32? = nil, cause: String
     ) {
       self.id = id
       self.kind = kind
@@ -257,8 +258,8 @@ public struct ValidatorsDocument: Codable, Sendable {
   public var changes: [Change]
   /// What became of the latest changes of the committee, oldest first (CHANGE-6). Absent before protocol version 5.
   public var outcomes: [ChangeOutcomeDocument]?
-  /// The declared operators that have several seats, and more than `faulty`. Absent in the answers of earlier releases.
-  public var concentratedOperators: [OperatorSeatsDocument]?
+  /// The declared operators that have several seats, and more than `faulty`.
+  public var concentratedOperators: [OperatorSeatsDocument]
   /// The version of the protocol that every node needs: the one in force, or that of a decided upgrade.
   public var neededProtocolVersion: UInt32
   public var view: UInt64
@@ -278,7 +279,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     validators: [Validator], standbys: [Standby], epoch: UInt64, changes: [Change], neededProtocolVersion: UInt32,
     view: UInt64, quorum: Int, fastQuorum: Int, faulty: Int, slow: Int, keys: Keys, window: Int, height: UInt64,
     stateRoot: String, consistency: String, outcomes: [ChangeOutcomeDocument]? = nil,
-    concentratedOperators: [OperatorSeatsDocument]? = nil
+    concentratedOperators: [OperatorSeatsDocument]
   ) {
     self.validators = validators
     self.standbys = standbys

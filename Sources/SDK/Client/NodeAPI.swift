@@ -26,8 +26,8 @@ public struct NodeAPI: Sendable {
   public let pin: NetworkPin?
   /// The time for the nonces and expiries of the requests that this signs.
   public var now: @Sendable () -> Timestamp = { Clock.wall }
-  /// Hears the names of a read's parameters that had no effect.
-  public var onIgnored: @Sendable (String) -> Void = { _ in }
+  /// Asked with each read. Nil where the node's release does not matter, or has been checked.
+  public var releaseCheck: ReleaseCheck?
   /// False for a caller that cannot use a stale state, so that no hint suggests one.
   public var suggestsLocalReads: Bool = true
 
@@ -92,6 +92,7 @@ public struct NodeAPI: Sendable {
     } catch {
       throw Self.failure(error)
     }
+    try await releaseCheck?.require(of: client)
     guard reply.status == 200 else {
       var refusal = Self.refusal(reply)
       if refusal.code == "noQuorum", !suggestsLocalReads {
@@ -99,7 +100,6 @@ public struct NodeAPI: Sendable {
       }
       throw refusal.failure
     }
-    if let names = reply.ignoredParameters { onIgnored(names) }
     return reply.body
   }
 

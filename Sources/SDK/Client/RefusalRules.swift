@@ -20,7 +20,7 @@ extension JSONValue {
 
   var refusalHint: String? {
     if let hint = self["advice"]?["hint"]?.string ?? wording?.hint { return hint }
-    // An older node gives a code's own hint, which may suit only a trader's order.
+    // A proven receipt has the code's own hint, which may suit only a trader's order.
     return self["hint"]?.string == rejectionCode?.hint ? rejectionCode?.generalHint : self["hint"]?.string
   }
 

@@ -53,7 +53,7 @@ public struct RejectionFigures: Sendable, Hashable {
   public let balance: FixedDecimal?
   /// For a payment: the most that can leave the account now.
   public let withdrawable: FixedDecimal?
-  /// The figures as text for people. Nil from a node up to release 0.4.0.
+  /// The figures as text for people.
   public let summary: String?
 
   init(_ fields: DocumentFields) throws(MalformedField) {

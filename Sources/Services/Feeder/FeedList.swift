@@ -34,7 +34,7 @@ extension FeedList {
   package init?(_ document: FeedListDocument) {
     guard let marketTime = ISO8601.parse(document.marketTime), marketTime > 0 else { return nil }
     self.init(marketTime: marketTime, rules: ProtocolRules(version: document.protocolVersion), underlyings: [:])
-    time = document.time.flatMap(ISO8601.parse).flatMap { $0 > 0 ? $0 : nil }
+    time = ISO8601.parse(document.time).flatMap { $0 > 0 ? $0 : nil }
     for entry in document.underlyings {
       var underlying: Underlying = Underlying(index: nil, expiries: [])
       if let price = Quote.price(entry.index.map(JSONValue.string)), let time = entry.time.flatMap(ISO8601.parse) {

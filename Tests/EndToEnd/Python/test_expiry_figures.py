@@ -26,7 +26,9 @@ class ExpiryFigureTests(unittest.TestCase):
         self.addCleanup(net.stop)
         self.client = net.client(net.socket)
         for name in (FUTURE, CALL, PUT, WING):
-            self.command("instrument", "add", name, "--tick", "1", "--lot", "1", "--key", str(net.key_file("authority")))
+            self.command(
+                "instrument", "add", name, "--tick", "1", "--lot", "1", "--key", str(net.key_file("authority"))
+            )
         self.buyer, self.seller = net.trader("maker1", self.client), net.trader("maker2", self.client)
 
     def command(self, *arguments: str) -> str:

@@ -5,13 +5,10 @@ import sys
 import tempfile
 import tomllib
 import unittest
-import warnings
 from importlib.metadata import version
 from pathlib import Path
-from unittest.mock import patch
 
 from local_network import PATIENCE, ROOT, run, shared
-from novation import AsyncClient
 from test_examples import ENVIRONMENT, PACKAGE, pip
 
 PROJECT = tomllib.loads((ROOT / PACKAGE / "pyproject.toml").read_text())["project"]
@@ -46,25 +43,11 @@ class LowestVersionTests(unittest.TestCase):
         folder, net = Path(self.enterContext(tempfile.TemporaryDirectory())), shared()
         run(sys.executable, "-m", "venv", "--without-pip", folder)
         pins = [f"{name}=={number}" for name, number in lowest(PROJECT["dependencies"]).items()]
-        pins.append("anyio==3.7.1")
         wheels = f"--find-links={ROOT}/.build/python/wheels/lowest"
         pip("--python", folder / "bin/python", "install", "--no-compile", wheels, ROOT / PACKAGE, *pins)
         arguments = (net.urls[0], net.chain, net.group_key, net.key_file("bob"))
         output = run(folder / "bin/python", "-c", PROGRAM, *arguments, env=ENVIRONMENT, cwd=folder)
         self.assertEqual(output, "opened block\nNone block\n")
-
-    def test_an_anyio_that_cannot_connect_over_tcp_draws_a_warning(self) -> None:
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (folder / "anyio-3.6.2.dist-info").mkdir()
-        (folder / "anyio-3.6.2.dist-info/METADATA").write_text("Name: anyio\nVersion: 3.6.2\n")
-        with warnings.catch_warnings(record=True) as caught:
-            warnings.simplefilter("always", UserWarning)
-            AsyncClient("http://127.0.0.1:9")
-            with patch.object(sys, "path", [str(folder), *sys.path]):
-                AsyncClient(folder / "novation.sock")
-                self.assertEqual(caught, [])
-                AsyncClient("http://127.0.0.1:9")
-        self.assertEqual(["upgrade anyio" in str(warning.message) for warning in caught], [True])
 
     def test_the_extra_s_own_tests_run_on_its_lowest_dependencies(self) -> None:
         for name, number in lowest(PROJECT["optional-dependencies"]["ccxt"]).items():

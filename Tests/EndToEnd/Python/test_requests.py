@@ -9,7 +9,7 @@ from unittest.mock import patch
 import httpx
 from faulty_proxy import FaultyProxy, Handler
 from local_network import PATIENCE, shared
-from novation import AsyncClient, Client, InvalidInput
+from novation import AsyncClient, Client, InvalidInput, ReadError
 from novation._node import Request
 from novation._proxy import proxy_for
 
@@ -25,9 +25,9 @@ class FilterTests(unittest.TestCase):
         return proxy
 
     def test_an_unknown_filter_is_named(self) -> None:
-        self.assertRaisesRegex(InvalidInput, "'underlyng'", self.client.instruments, underlyng="ETH")
-        self.assertRaisesRegex(InvalidInput, "'min_strke'", self.client.get, "/v1/instruments", min_strke=1)
-        self.assertRaisesRegex(InvalidInput, "'instrumnts'", self.client.stream, "trades", instrumnts="BTC-22APR26")
+        self.assertRaisesRegex(InvalidInput, '"underlyng"', self.client.instruments, underlyng="ETH")
+        self.assertRaisesRegex(InvalidInput, '"minStrke"', self.client.get, "/v1/instruments", min_strke=1)
+        self.assertRaisesRegex(InvalidInput, '"instrumnts"', self.client.stream, "trades", instrumnts="BTC-22APR26")
 
     def test_python_s_spelling_selects_the_same(self) -> None:
         found = self.client.instruments(min_strike=110_000)
@@ -35,12 +35,21 @@ class FilterTests(unittest.TestCase):
         self.assertEqual([row.name for row in found], [row.name for row in self.client.instruments(minStrike=110_000)])
         self.assertRaisesRegex(InvalidInput, "two spellings", self.client.instruments, min_strike=1, minStrike=2)
 
-    def test_a_released_call_that_meant_something_only_warns(self) -> None:
-        with self.assertWarnsRegex(UserWarning, "'depth'") as caught:
-            self.assertTrue(self.client.instruments(underlying="ETH", depth=1))
-        self.assertEqual(caught.filename, __file__)
-        with self.assertWarnsRegex(UserWarning, "'underlying'"), self.client.stream("blocks", underlying="BTC") as rows:
-            self.assertEqual(next(rows).name, "block")
+    def test_a_parameter_without_effect_is_refused(self) -> None:
+        self.assertRaisesRegex(InvalidInput, '"depth"', self.client.instruments, underlying="ETH", depth=1)
+        self.assertRaisesRegex(InvalidInput, '"underlying"', self.client.stream, "blocks", underlying="BTC")
+
+    def test_a_node_may_be_one_release_older_and_no_more(self) -> None:
+        major, minor, _ = map(int, self.client.status().version.split("."))
+        proxy = self.proxy()
+        proxy.edits["/v1/status"] = lambda status: status.update(version=f"{major}.{minor - 1}.0")
+        Client(proxy.url, timeout=PATIENCE).close()
+        proxy.edits["/v1/status"] = lambda status: status.update(version=f"{major}.{minor - 2}.9")
+        with self.assertRaisesRegex(ReadError, f"runs release {major}.{minor - 2}.9") as caught:
+            Client(proxy.url, timeout=PATIENCE)
+        self.assertEqual(caught.exception.code, "oldNode")
+        with Client(proxy.url, self.net.socket, timeout=PATIENCE) as client:
+            self.assertEqual(client.chain_id, self.net.chain)
 
     def test_a_space_and_a_plus_stay_apart(self) -> None:
         request = Request("/v1/trades", {"since": "2026-03-25 10:00+01:00"}).build(self.proxy().node, 1)

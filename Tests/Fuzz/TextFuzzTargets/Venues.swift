@@ -158,7 +158,8 @@ private enum Honest {
 
   /// Expiries before, at, between and after those of the chain.
   static let listText: String = """
-    {"marketTime":"2026-03-25T09:00:00Z","protocolVersion":1,"underlyings":[{"name":"BTC","index":"70001",\
+    {"time":"2026-03-25T09:00:00Z",\
+    "marketTime":"2026-03-25T09:00:00Z","protocolVersion":1,"underlyings":[{"name":"BTC","index":"70001",\
     "time":"2026-03-25T09:00:00Z","expiries":[{"expiry":"2026-03-25T09:10:00Z","average":"70000"},\
     {"expiry":"2026-03-27T08:00:00Z","average":null},{"expiry":"2026-04-24T08:00:00Z","average":null},\
     {"expiry":"2026-07-31T08:00:00Z","average":null}]}]}

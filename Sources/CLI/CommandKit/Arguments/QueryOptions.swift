@@ -84,6 +84,7 @@ extension NodeAPI {
       } catch {
         throw NodeAPI.failure(error)
       }
+      try await releaseCheck?.require(of: client)
       if reply.status == 200, let document = JSONText.parse(JSONValue.self, reply.body) { return document }
       let refusal: (code: String, failure: CommandFailure) = NodeAPI.refusal(reply)
       guard refusal.code == "indexing" else { throw refusal.failure }

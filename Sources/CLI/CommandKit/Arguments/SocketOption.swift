@@ -10,8 +10,7 @@ package struct SocketOption: ParsableArguments {
   private static let standardSocket: String = "/run/novation/novation.sock"
   /// Made once, by `validate`, so that a command's requests share a connection and its handshake.
   private static let remoteClient: Mutex<HTTPClient?> = Mutex(nil)
-  /// A live view repeats its request.
-  private static let lastIgnored: Mutex<String> = Mutex("")
+  private static let releaseCheck: ReleaseCheck = ReleaseCheck()
 
   @Option(
     name: .customLong("socket"),
@@ -42,10 +41,7 @@ package struct SocketOption: ParsableArguments {
       preconditionFailure("options are validated first")
     }
     var api = NodeAPI(client: client)
-    api.onIgnored = { names in
-      guard Self.lastIgnored.withLock({ exchange(&$0, with: names) }) != names else { return }
-      Terminal.error.line("warning: the node ignored \(names), as unknown, repeated or not applicable")
-    }
+    api.releaseCheck = Self.releaseCheck
     return api
   }
 

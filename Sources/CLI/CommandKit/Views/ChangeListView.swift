@@ -13,11 +13,10 @@ enum ChangeListView {
 
   private static func pending(_ changes: [JSONValue], _ style: Style) -> String {
     guard !changes.isEmpty else { return "" }
-    var table = TextTable(
-      [
-        .init("CHANGE", .right), .init("STATE"), .init("STAGE"), .init("APPROVALS", .right), .init("FAILURES", .right),
-        .init("SUMMARY"), .init("WAITING FOR"),
-      ], pipeOrder: ["CHANGE", "STATE", "APPROVALS", "FAILURES", "SUMMARY", "WAITING FOR"])
+    var table = TextTable([
+      .init("CHANGE", .right), .init("STATE"), .init("STAGE"), .init("APPROVALS", .right), .init("FAILURES", .right),
+      .init("SUMMARY"), .init("WAITING FOR"),
+    ])
     for change in changes {
       let state = change.text("state")
       let approvals = "\(change["approvals"]?.array?.count ?? 0) of \(change.text("needed"))"

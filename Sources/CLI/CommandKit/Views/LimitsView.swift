@@ -1,6 +1,6 @@
 // What binds an account, as people read it: the amount that can leave it, and its part in the gap allowances.
 //
-// Everything here is nil or empty for a node of a release that does not tell.
+// Everything here is nil or empty for the house's own accounts and pools.
 
 package import APIModel
 import Clearing

@@ -3,7 +3,6 @@
 package import Client
 package import Platform
 
-/// Empty for a node of a release that does not tell.
 package struct MarketWarnings {
   package let sentences: [String]
 

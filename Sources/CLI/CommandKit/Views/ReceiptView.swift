@@ -73,7 +73,7 @@ package enum ReceiptView {
     let older = receipt["remaining"]?["unattributed"]?.integer ?? 0
     let left = "\(count(orders, "order")) and \(count(stops, "stop")) of this key remain"
     if orders > 0 || stops > 0 {
-      facts.add("still open", TextTable.Cell(left + "; repeat with --cancel-orders", .yellow))
+      facts.add("still open", TextTable.Cell(left + "; `novation key revoke` cancels them", .yellow))
     } else if older == 0 {
       facts.add("still open", left)
     }
@@ -132,9 +132,7 @@ package enum ReceiptView {
       ("clientId", .init("CLIENT ID", priority: .low), true),
     ]
     let shown = all.filter { field, _, isOptional in !isOptional || orders.contains { !$0.text(field).isEmpty } }
-    var table = TextTable(
-      shown.map(\.column),
-      pipeOrder: ["ORDER", "INSTRUMENT", "FILLED", "REMAINING", "STATE", "RESTING PRICE", "REASON"])
+    var table = TextTable(shown.map(\.column))
     for order in orders {
       // One that was refused was never given an id.
       table.add(
@@ -156,7 +154,7 @@ package enum ReceiptView {
       .init("FILL", priority: .high), .init("SIDE"), .init("PRICE", .exactMoney), .init("QUANTITY", .decimal),
       .init("FEE", .exactMoney), .init("MAKER", priority: .low),
     ]
-    var table = TextTable(columns, pipeOrder: ["FILL", "PRICE", "QUANTITY", "MAKER"])
+    var table = TextTable(columns)
     for fill in fills {
       table.add([
         TextTable.Cell(fill.text("instrument")), TextTable.Cell(fill.text("side")),

@@ -86,7 +86,7 @@ package enum ValidatorView {
     return concentration(document, style) + set + ChangeListView.render(document, style)
   }
 
-  /// SHARE-6. A node of a version 1 release knows only who was dealt a share.
+  /// SHARE-6.
   private static func share(_ validator: JSONValue) -> TextTable.Cell {
     switch validator["shareState"]?.string {
     case "held": TextTable.Cell("yes")

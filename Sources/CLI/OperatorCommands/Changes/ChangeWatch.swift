@@ -113,11 +113,7 @@ struct ChangeWatch {
 
   private mutating func notePending(in document: JSONValue) async -> JSONValue? {
     let own = (document["changes"]?.array ?? []).filter { isOwn($0, at: "proposedAt") }
-    // A node of an early release does not describe a proposal beforehand.
-    let sameBlock = document["changes"]?.array?.last {
-      described == nil && id == nil && $0.text("proposedAt") == String(since)
-    }
-    guard let entry = own.first ?? sameBlock else { return nil }
+    guard let entry = own.first else { return nil }
     adopt(entry)
     openAt = document.height
     if change == nil, let id { change = await api.pendingChange(id, atLeast: height, timeout: patience) }

@@ -1,4 +1,4 @@
-// The validators and standbys of `/v1/validators` as values. It reads the answers of every release.
+// The validators and standbys of `/v1/validators` as values.
 
 import CommandKit
 import Governance

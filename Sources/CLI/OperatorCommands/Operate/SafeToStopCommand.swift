@@ -57,8 +57,7 @@ extension ValidatorCommand {
       let status: JSONValue = try await socket.api.read(RequestPath("status"), timeout: timeout.timeout.duration)
       guard let verdict = status["safeToStop"] else {
         throw CommandFailure(
-          .failed, "this node runs a release that cannot tell whether it is safe to stop",
-          hint: "check in `novation validator status` that all other validators are connected")
+          .failed, "this listener does not tell whether the node is safe to stop", hint: "ask on the node's socket")
       }
       return verdict
     }

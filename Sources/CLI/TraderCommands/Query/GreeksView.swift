@@ -11,14 +11,13 @@ enum GreeksView {
   private static let titles: [String] = ["DELTA", "GAMMA", "VEGA/POINT", "THETA/DAY"]
 
   static func instrument(_ document: InstrumentGreeksDocument, _ style: Style) -> String {
-    style.isPiped ? forScripts([document.greeks], style) : contracts([document.greeks], style)
+    contracts([document.greeks], style)
   }
 
   static func account(_ document: AccountGreeksDocument, _ style: Style) -> String {
     let list = document.positions
     guard !list.isEmpty else { return "no positions\n" }
     let totals = totals(document.totals, style)
-    guard !style.isPiped else { return forScripts(list, style) + "\n" + totals }
     var table = TextTable([.init("POSITION"), .init("QUANTITY", .decimal)] + columns(titles))
     for (greeks, figures) in zip(list, rounded(list.map(ofPosition))) {
       table.add([TextTable.Cell(greeks.instrument), TextTable.Cell(decimal: greeks.quantity)] + figures)
@@ -51,24 +50,8 @@ enum GreeksView {
   private static func totals(_ totals: [AccountGreeksDocument.Total], _ style: Style) -> String {
     var table = TextTable([.init("TOTAL")] + columns(["DELTA", "DELTA USD", "GAMMA", "VEGA/POINT", "THETA/DAY"]))
     let exact = totals.map { [$0.delta, $0.deltaValue, $0.gamma, $0.vegaPerPoint, $0.thetaPerDay] }
-    let rows: [[TextTable.Cell]] =
-      style.isPiped
-      ? exact.map { $0.map { TextTable.Cell(decimal: $0) } } : rounded(exact.map { $0.map { Double($0) } })
+    let rows = rounded(exact.map { $0.map { Double($0) } })
     for (total, figures) in zip(totals, rows) { table.add([TextTable.Cell(total.underlying)] + figures) }
-    return table.render(style: style)
-  }
-
-  /// Scripts read columns by their place, so the figures of one contract come first and keep all their digits.
-  private static func forScripts(_ list: [GreeksDocument], _ style: Style) -> String {
-    let hasPositions = list.contains { $0.quantity != nil }
-    let perContract = ["QUANTITY", "PRICE", "VOLATILITY", "DAYS"] + titles.map { $0 + " OF 1 LONG" }
-    let perPosition = hasPositions ? titles.map { "POSITION " + $0 } : []
-    var table = TextTable([.init("INSTRUMENT")] + columns(perContract + perPosition))
-    for (greeks, whole) in zip(list, rounded(list.map(ofPosition))) {
-      let exact = [greeks.quantity ?? "", greeks.price, greeks.volatility, greeks.days] + ofContract(greeks)
-      let cells = [TextTable.Cell(greeks.instrument)] + exact.map { TextTable.Cell(decimal: $0) }
-      table.add(hasPositions ? cells + whole : cells)
-    }
     return table.render(style: style)
   }
 

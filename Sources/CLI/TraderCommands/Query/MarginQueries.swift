@@ -153,7 +153,7 @@ enum MarginReport {
     let covered = answer.covered
     facts.add(
       "covered", TextTable.Cell(covered ? "yes" : "no: equity is below the initial margin", covered ? .green : .red))
-    if covered, answer.coversOutageAddOn == false {
+    if covered, !answer.coversOutageAddOn {
       facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
     }
     if hasRequests, let verdict = verdict(answer) { facts.add("accepted", verdict) }

@@ -27,12 +27,9 @@ enum OptionChainView {
   /// Calls and puts side by side if there is room, and otherwise one above the other.
   private static func tables(_ expiry: JSONValue, _ style: Style) -> String {
     func columns(_ prefix: String) -> [TextTable.Column] {
-      titles.map { TextTable.Column($0 == "BID" || style.isPiped ? prefix + $0 : $0, .decimal) }
+      titles.map { TextTable.Column($0 == "BID" ? prefix + $0 : $0, .decimal) }
     }
-    let valuation = ["MARK", "IV %", "DELTA", "VEGA", "THETA"]
-    var both = TextTable(
-      columns("CALL ") + [.init("STRIKE", .decimal)] + columns("PUT "),
-      pipeOrder: valuation.map { "CALL " + $0 } + ["STRIKE"] + valuation.map { "PUT " + $0 })
+    var both = TextTable(columns("CALL ") + [.init("STRIKE", .decimal)] + columns("PUT "))
     var calls: TextTable = TextTable([.init("CALL STRIKE", .decimal)] + columns(""))
     var puts: TextTable = TextTable([.init("PUT STRIKE", .decimal)] + columns(""))
     let forward: Price = Decimal.parse(expiry.text("forward"), scale: Decimal.moneyScale) ?? 0

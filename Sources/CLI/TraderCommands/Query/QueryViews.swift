@@ -59,8 +59,7 @@ enum MarketView {
       .init("TICK", .exactMoney, priority: detail), .init("LOT", .decimal, priority: detail),
       .init("INDEX", .money, priority: detail), .init("EXPIRY", priority: detail),
     ]
-    var table = TextTable(
-      columns, pipeOrder: ["INSTRUMENT", "STATE", "BID", "ASK", "LAST", "MARK", "INDEX", "SETTLEMENT PRICE", "VOLUME"])
+    var table = TextTable(columns)
     let figures: [String] = [
       "bestBid", "bestAsk", "markPrice", "settlementPrice", "openInterest", "lastPrice", "volume", "tick", "lot",
       "index",

@@ -36,7 +36,7 @@ struct ReliabilityCommand: AsyncParsableCommand {
     let report: JSONValue = try await socket.api.read(path, timeout: timeout.timeout.duration)
     guard !json.json else { return Terminal.output.line(JSONText.render(report)) }
     let view: ReliabilityView = ReliabilityView(
-      report: report, target: target?.value, outages: await outages(),
+      report: report, outages: await outages(),
       tuning: await optional(RequestPath("tuning")))
     Terminal.output.show(view.render(Terminal.output.style))
   }

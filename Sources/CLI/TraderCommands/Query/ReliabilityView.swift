@@ -1,4 +1,4 @@
-// The reliability report as a screen of 80 columns. A node of release 1 sends only some of the keys.
+// The reliability report as a screen of 80 columns.
 
 import CommandKit
 import Platform
@@ -7,27 +7,18 @@ import Server
 
 struct ReliabilityView {
   let report: JSONValue
-  /// In milliseconds.
-  let target: Int64?
   let outages: [(underlying: String, record: JSONValue)]
   let tuning: JSONValue?
 
   private static func width(_ style: Style) -> Int { style.isPiped ? style.width : TextLayout.standardWidth }
 
   func render(_ style: Style) -> String {
-    let opening: String = Self.wrap(printable(summary), width: Self.width(style)).map { style(.bold, $0) + "\n" }
-      .joined()
+    let opening: String = Self.wrap(printable(report.text("summary")), width: Self.width(style)).map {
+      style(.bold, $0) + "\n"
+    }
+    .joined()
     let parts: [String] = [opening] + probes(style) + validators(style) + accepted(style) + [context(style)]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n")
-  }
-
-  private var summary: String {
-    if let summary: String = report["summary"]?.string { return summary }
-    let points: [ReliabilityText.Point] = report.list("deadlines").compactMap {
-      ReliabilityText.Point(milliseconds: $0.count("milliseconds"), share: $0["final"]?["share"]?.string)
-    }
-    return ReliabilityText.summary(
-      ReliabilityText.headline(of: points, target: target), acceptedIn: report["window"]?.number("seconds") ?? 0)
   }
 
   // MARK: Probes and prediction
@@ -54,8 +45,7 @@ struct ReliabilityView {
         ("downtime", Self.causes(of: downtime)), ("probes", "none: only validators send them"),
       ]
     } else {
-      let reason: String = report["probes"] == nil ? "this node's release sends none" : "only validators send them"
-      facts.append(("probes", "none: \(reason), so downtime is not counted"))
+      facts.append(("probes", "none: only validators send them, so downtime is not counted"))
     }
     for (name, scenario) in scenarios {
       rows.append(

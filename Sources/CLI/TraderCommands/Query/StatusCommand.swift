@@ -66,7 +66,7 @@ enum StatusView {
     return warnings + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
   }
 
-  /// Nil for a node of a release that does not tell.
+  /// Nil on the trading listener.
   private static func ledger(_ ledger: JSONValue?) -> String? {
     ledger.flatMap { JSONText.parse(LedgerForecast.self, Array(JSONText.render($0).utf8)) }?.summary
   }

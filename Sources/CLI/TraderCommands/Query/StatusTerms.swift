@@ -36,7 +36,6 @@ struct StatusTerms {
     facts.add("key shares", "this node's part of the group key, which signs proofs, is \(own)" + (others ?? ""))
   }
 
-  /// Nothing for a node of a release that does not tell.
   func addFallback(to facts: inout Facts) {
     guard let member = status["fallback"],
       let fallback = JSONText.parse(FallbackDocument.self, Array(JSONText.render(member).utf8))

@@ -130,10 +130,8 @@ private final class TradeTape: Sendable {
 }
 
 extension PageOptions {
-  /// Scripts that ask for the latest trades get nothing but the table.
   func trades(_ document: JSONValue, _ style: Style) -> String {
-    let isLatest = isEmpty && document["coverage"] == nil
-    return MarketView.trades(document, style) + (isLatest ? "" : Self.footer(document, of: "trades", style))
+    MarketView.trades(document, style) + Self.footer(document, of: "trades", style)
   }
 }
 

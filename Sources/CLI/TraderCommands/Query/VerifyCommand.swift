@@ -38,7 +38,7 @@ struct VerifyCommand: ParsableCommand {
   @Option(help: "Chain id that you trust. Required unless the --trust file exists.", transform: IDArgument.read)
   var chain: String?
   @Option(help: "Group public key that you trust.", transform: IDArgument.read) var groupKey: String?
-  @Option(name: [.customLong("genesis"), .customLong("validators")], help: "The network's genesis.json.")
+  @Option(help: "The network's genesis.json.")
   var genesis: String?
   @Option(help: "For an exported state: configuration file of a stopped node whose ledger you trust.") var config:
     String?

@@ -177,14 +177,7 @@ extension BenchReport.Load {
         count(load.unknown, .yellow), count(load.failed, .red),
       ])
     }
-    guard style.isPiped else {
-      return [speed, cores, requests].map { $0.render(style: style) }.joined(separator: "\n")
-    }
-    var all = TextTable(speed.columns + requests.columns.dropFirst() + cores.columns.dropFirst().reversed())
-    for row in loads.indices {
-      all.add(speed.rows[row] + requests.rows[row].dropFirst() + cores.rows[row].dropFirst().reversed())
-    }
-    return all.render(style: style)
+    return [speed, cores, requests].map { $0.render(style: style) }.joined(separator: "\n")
   }
 }
 

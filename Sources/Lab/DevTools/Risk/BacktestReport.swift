@@ -19,12 +19,12 @@ public struct BacktestReport: Encodable, Sendable {
     /// When the worst trial was opened.
     public let worstAt: String
 
-    /// Nil without a trial that counts. A wholly frozen history keeps its rows, because released programs expect some.
+    /// Nil without a trial that counts.
     fileprivate init?(_ tally: TrialTally, countsInconclusive: Bool) {
       trials = tally.opened - (countsInconclusive ? tally.frozen : tally.inconclusive)
-      guard trials > 0 || countsInconclusive, let worst = tally.worst else { return nil }
+      guard trials > 0, let worst = tally.worst else { return nil }
       (portfolio, underlying, breaches) = (tally.portfolio, tally.underlying, tally.breaches)
-      coverage = Double(trials - breaches) / Double(max(1, trials))
+      coverage = Double(trials - breaches) / Double(trials)
       meanMargin = money(Amount(tally.margins / Int128(tally.opened)))
       (worstLossOverMargin, worstAt) = (worst.ratio, ISO8601.format(worst.window.lowerBound))
     }
@@ -86,7 +86,7 @@ public struct BacktestReport: Encodable, Sendable {
     func row(_ tally: TrialTally) -> Row? { Row(tally, countsInconclusive: isBound) }
     (protocolVersion, self.windows, self.gaps) = (version, windows, gaps)
     portfolios = all.compactMap(row)
-    untested = all.filter { row($0)?.trials ?? 0 == 0 }.map(Untested.init)
+    untested = all.filter { row($0) == nil }.map(Untested.init)
     let omissions = untested.map(\.note) + all.filter { $0.opened > 0 }.flatMap(\.notes)
     trials = distinct.compactMap(row).reduce(0) { $0 + $1.trials }
     guard distinct.contains(where: { $0.opened > 0 }) else {
@@ -125,8 +125,7 @@ public struct BacktestReport: Encodable, Sendable {
       .init("portfolio"), .init("trials", .right), .init("coverage", .right), .init("worst loss/margin", .right),
       .init("mean margin", .money),
     ])
-    let tested = portfolios.filter { $0.trials > 0 }
-    for row in tested {
+    for row in portfolios {
       table.add([
         .init("\(row.underlying) \(row.portfolio)"), .init(String(row.trials)), covered(row.breaches, of: row.trials),
         ratio(row.worstLossOverMargin), .init(String(row.meanMargin.dropLast(4))),
@@ -149,7 +148,7 @@ public struct BacktestReport: Encodable, Sendable {
       facts.add("inconclusive", TextTable.Cell("\(counted(inconclusive, "further trial")), not counted", .yellow))
     }
     if !gaps.isEmpty { facts.add("gaps in the data", TextTable.Cell(String(gaps.count), .yellow)) }
-    if breaches > 0, tested.count > 1, let lowest = tested.min(by: { $0.coverage < $1.coverage }) {
+    if breaches > 0, portfolios.count > 1, let lowest = portfolios.min(by: { $0.coverage < $1.coverage }) {
       facts.add("lowest coverage", covered(lowest.breaches, of: lowest.trials))
     }
     if trials > 0 { facts.add("worst loss/margin", ratio(worstLossOverMargin)) }

@@ -75,17 +75,21 @@ public struct MarketReport: Sendable {
     }
   }
 
-  /// Released clients know no condition for reduce-only trading, so it counts as halted.
   private static func status(_ survey: UnderlyingSurvey, _ trouble: Trouble?, _ source: Source) -> UnderlyingStatus {
     var sentences = survey.measures.filter(\.restrictsTrading).map(\.summary)
-    let isRestricted = !sentences.isEmpty && trouble?.condition != .unknown
     if let trouble { sentences.append(trouble.sentence(about: [survey.symbol])) }
     let fed: Int? = if case .validators = source { survey.fed } else { nil }
     return UnderlyingStatus(
-      name: survey.symbol, condition: isRestricted ? .halted : trouble?.condition ?? .open,
+      name: survey.symbol, condition: condition(of: survey, trouble),
       priceAgeSeconds: survey.age.map { $0 / Duration64.second }, fedValidators: fed,
       warning: sentences.isEmpty ? nil : sentences.joined(separator: ". "), measures: survey.measures,
       surface: survey.surface)
+  }
+
+  /// The worse of what the prices and the measures allow. A node that cannot judge the prices may have old measures too.
+  private static func condition(of survey: UnderlyingSurvey, _ trouble: Trouble?) -> UnderlyingStatus.Condition {
+    if survey.isHalted, trouble?.condition != .unknown { return .halted }
+    return trouble?.condition ?? (survey.measures.contains(where: \.restrictsTrading) ? .reduceOnly : .open)
   }
 
   private static func trouble(_ survey: UnderlyingSurvey, lasted: Int64, _ source: Source, _ sight: Sight) -> Trouble? {

@@ -25,8 +25,9 @@ extension FeedListDocument {
           name: terms.symbol, index: index.map { Self.money($0.price) }, time: index.map { ISO8601.format($0.time) },
           expiries: expiries))
     }
-    self.init(marketTime: ISO8601.format(marketTime), protocolVersion: rules.version, underlyings: entries)
-    time = ISO8601.format(now)
+    self.init(
+      time: ISO8601.format(now), marketTime: ISO8601.format(marketTime), protocolVersion: rules.version,
+      underlyings: entries)
   }
 
   private static func money(_ price: Price) -> String { Decimal.format(price, scale: Decimal.moneyScale) }

@@ -51,11 +51,7 @@ public struct SeatSurvey {
       verdict = check.verdict(onStopping: seats[own].key, known: shares.obstacleToStopping)
       reason = "the other validators keep the quorum" + (readiness.active == nil ? "" : " and the signing threshold")
     }
-    var document = SafeToStopDocument(
-      safe: verdict.obstacles.isEmpty, reason: verdict.obstacles.first?.reason ?? reason)
-    document.obstacles = verdict.obstacles
-    document.warnings = verdict.warnings
-    return document
+    return SafeToStopDocument(verdict, reasonIfSafe: reason)
   }
 
   /// GUARD-2: the change comes after those that are approved already, any of which may still be dropped. Nil for one that moves

@@ -5,7 +5,7 @@ public import APIModel
 extension ValidatorsDocument.Change {
   /// - Parameter disconnected: The names of the validators and newcomers to which this node has no connection.
   public func naming(disconnected: Set<String>) -> ValidatorsDocument.Change {
-    let absent = (awaited ?? []).filter(disconnected.contains)
+    let absent = awaited.filter(disconnected.contains)
     guard !absent.isEmpty else { return self }
     var change = self
     change.waitsFor += "; \(MarketReport.list(absent)) \(absent.count == 1 ? "is" : "are") not connected to this node"

@@ -151,8 +151,7 @@ struct FrontMiddleware: RouterMiddleware {
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
     let began = Clock.monotonic
-    var response = gate?.enter(at: began) != false ? await answer(request, context, next) : APIResponse.error(.busy)
-    IgnoredParameters(of: request, route: context.endpointPath)?.name(in: &response)
+    let response = gate?.enter(at: began) != false ? await answer(request, context, next) : APIResponse.error(.busy)
     // What no route takes is one route together.
     metrics.answered(
       context.endpointPath ?? "NotFound", status: Int(response.status.code), nanoseconds: Clock.monotonic - began)

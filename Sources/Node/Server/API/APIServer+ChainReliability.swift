@@ -19,7 +19,7 @@ extension APIServer {
     }
     let (underlying, symbol): (UnderlyingID, String) = (UnderlyingID(truncatingIfNeeded: place), symbols[place])
     return try await answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         ChainReliabilityDocument(
           underlying: symbol, ReliabilityRecords(of: underlying, in: replica.clearing), rules: Self.rules(of: replica),

@@ -34,7 +34,7 @@ extension APIServer {
         "withdrawal \"\(text.prefix(40))\" is not a number", hint: "Use the number of an open withdrawal.")
     }
     return try await answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         guard let record = replica.clearing.withdrawal(number) else {
           throw APIError.notFound("there is no open withdrawal \(number)")

@@ -54,7 +54,7 @@ extension APIServer {
     }
     let wanted: Set<String> = types.isEmpty ? Self.defaultEventTypes : types
     var document = EventsDocument(
-      events: [], from: from, to: from.subtracting(1) ?? 0, next: nil, first: first, head: head, height: head,
+      events: [], from: from, to: from.subtracting(1) ?? 0, next: nil, first: first, head: head,
       stateRoot: (newest?.stateRoot ?? .zero).hex, consistency: "local")
     var height = from
     var read = 0

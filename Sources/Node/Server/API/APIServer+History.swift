@@ -64,8 +64,8 @@ extension APIServer {
     }
   }
 
-  private func options(_ request: Request, hasProof: Bool = false) throws -> ReadOptions {
-    var options = try ReadOptions(request, hasProof: hasProof)
+  private func options(_ request: Request) throws -> ReadOptions {
+    var options = try ReadOptions(request)
     // Nothing is stored that may be undone.
     if options.consistency == .speculative { options.consistency = .local }
     return options
@@ -79,7 +79,7 @@ extension APIServer {
   }
 
   func block(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let options = try options(request, hasProof: true)
+    let options = try options(request)
     let height = try await height(context, options)
     let base = info.genesis.base
     if height == base {
@@ -134,7 +134,7 @@ extension APIServer {
     guard let hash = Digest(hex: text) else {
       throw APIError.malformed("transaction \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use a receipt's hash.")
     }
-    let options = try options(request, hasProof: true)
+    let options = try options(request)
     let view = try await reachFinalLedger(options) { try $0.place(of: hash) != nil }
     let pending: PendingEnvelope? = try storedEnvelope(hash, in: view)
     guard var document = try storedReceipt(hash, in: view) ?? pending.map({ ReceiptDocument($0) }) else {
@@ -186,7 +186,7 @@ extension APIServer {
   func certificate(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let withVotes = try request.uri.queryParameters.flag("votes")
     // A certificate is its own proof.
-    let options = try options(request, hasProof: true)
+    let options = try options(request)
     func respond(_ stored: StoredCertificate) throws -> Response {
       var document = try certificateDocument(stored, withVotes: withVotes)
       document.consistency = options.consistency.rawValue

@@ -62,7 +62,7 @@ extension APIServer {
       view.keep { (only == nil || $0 == only) && filter.matches($0, state: replica.clearing.instrument($0)?.state) }
       return view
     }
-    let options = try ReadOptions(request, hasProof: true)
+    let options = try ReadOptions(request)
     if options.wantsProof {
       return try await answer(
         options,
@@ -104,7 +104,7 @@ extension APIServer {
   func instrument(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id = try instrumentID(context)
     return try await answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         guard let view = replica.clearing.instrument(id) else { throw self.unlisted(id, in: replica) }
         return InstrumentReadDocument(
@@ -150,7 +150,7 @@ extension APIServer {
 
   func order(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id: OrderID = try context.orderID()
-    let (terms, options) = (underlyings, try ReadOptions(request, hasProof: true))
+    let (terms, options) = (underlyings, try ReadOptions(request))
     let find: @Sendable (inout Replica, ReadPoint) throws -> (view: OrderView, document: OrderReadDocument) = {
       replica, point in
       guard let view = replica.clearing.order(id) else { throw APIError.noOrder(id) }

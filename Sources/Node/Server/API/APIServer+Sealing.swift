@@ -18,7 +18,7 @@ import Wire
 extension APIServer {
   func sealing(_ request: Request) async throws -> Response {
     try await answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         let key: ThresholdKey? = replica.system.sealingKeys.active
         let records: SealingRecords = SealingRecords(

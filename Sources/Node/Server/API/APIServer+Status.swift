@@ -22,8 +22,8 @@ extension APIServer {
     if isPublic {
       // These name the node's files, and tell an attacker when it is weakest.
       (status.shares, status.safeToStop, status.ledger, status.warnings) = (nil, nil, nil, [])
-      status.sealing?.ownShare = nil
-      status.fallback?.ownShare = nil
+      status.sealing.ownShare = nil
+      status.fallback.ownShare = nil
     }
     return status
   }

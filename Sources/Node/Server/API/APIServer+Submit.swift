@@ -148,15 +148,19 @@ extension APIServer {
     else { return error }
     let drawn = Nonce.time(of: transaction.nonce)
     let lastChance = min(transaction.expiry, drawn.saturatingAdding(Limits.nonceLifetime))
-    if !input.signatureValid || ledgerTime > lastChance && prunedHint(nonceTime: drawn) == nil {
+    let pruned = input.signatureValid ? prunedHint(nonceTime: drawn) : nil
+    if !input.signatureValid || ledgerTime > lastChance && pruned == nil {
       refusal.neverExecutes = input.hash
     } else if refusal.code == "expired" {
-      refusal.hint = Self.historyMissingHint
+      refusal.hint = pruned ?? Self.ledgerBehindHint
     }
     return refusal
   }
 
-  /// Clients of 0.3.0 look for the first sentence, so it never changes.
+  private static let ledgerBehindHint: String =
+    "This node's ledger has not reached the end of the transaction's validity period yet."
+    + " If you sent it earlier, send the same bytes again in a moment to learn whether it executed."
+
   private static let historyMissingHint: String =
     "This node's history does not cover the transaction's validity period."
     + " If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
@@ -303,9 +307,7 @@ extension APIServer {
   private func transactionBytes(_ request: Request) async throws -> [UInt8] {
     let field: String = request.headers[.contentType] ?? ""
     try request.checkDeclaredLength(limit: Int(limits.requestBody))
-    // By prefix, as version 1 matched them.
-    let essence: String = MediaType.essence(of: field) ?? ""
-    guard let type = [MediaType.bytes, MediaType.json].first(where: { essence.hasPrefix($0) }) else {
+    guard let type = MediaType.essence(of: field), [MediaType.bytes, MediaType.json].contains(type) else {
       throw APIError.malformed(
         "content type \"\(field.prefix(80))\" is not supported",
         hint: "Send application/octet-stream or application/json.")

@@ -139,12 +139,10 @@ extension ValidatorsDocument.Standby {
       address: SocketAddressText(host: validator.host, port: validator.port).description,
       state: record.stateName, nominations: record.nominators.count, restEpochs: record.restEpochs,
       removals: record.removals,
-      failures: record.failures, leavesSeat: record.leavesSeat)
+      failures: record.failures, leavesSeat: record.leavesSeat, operatorName: validator.data.operatorName,
+      network: validator.data.network, country: validator.data.country)
     operatorKey = clearing.operatorKey(of: validator.key)?.hex
     attestationKey = clearing.attestationKey(of: validator.key)?.hex
-    operatorName = validator.data.operatorName
-    network = validator.data.network
-    country = validator.data.country
     restriction = seats.restriction(of: validator)
   }
 }

@@ -161,8 +161,7 @@ struct ReadOptions {
 
   init(consistency: ReadConsistency) { self.consistency = consistency }
 
-  /// - Parameter hasProof: whether what is read can be proven.
-  init(_ request: Request, hasProof: Bool = false) throws(APIError) {
+  init(_ request: Request) throws(APIError) {
     let query = request.uri.queryParameters
     if let text = query["consistency"] {
       guard let value = ReadConsistency(rawValue: String(text)) else {
@@ -175,13 +174,6 @@ struct ReadOptions {
     atLeast = try query.height("atLeast") ?? 0
     if let wanted = try query.timeout { timeout = min(timeout, wanted) }
     wantsProof = try query.flag("proof")
-    guard !wantsProof || hasProof else {
-      throw .malformed(
-        "this resource has no proof",
-        hint:
-          "Omit proof. It exists for an account, block, transaction, order, instrument, withdrawal, reliability record or sealing key."
-      )
-    }
     guard !wantsProof || consistency != .speculative else {
       throw .malformed("a speculative read has no proof", hint: "Only final state is certified; omit proof.")
     }

@@ -48,8 +48,10 @@ final class Listener: Sendable {
     let isTestNetwork = api.info.genesis.market.network == "test"
     let hasAccountPage = api.info.configuration.api.accountPage == .on
     for route in Route.all where route.exists(on: kind, isTestNetwork: isTestNetwork, hasAccountPage: hasAccountPage) {
+      let query = QueryCheck(route)
       router.on(RouterPath(route.path), method: route.method) { [self, handler = route.handler] request, context in
-        try await handler(Route.Call(listener: self, request: request, context: context))
+        try query.check(request)
+        return try await handler(Route.Call(listener: self, request: request, context: context))
       }
     }
     refuseOtherMethods(on: router)

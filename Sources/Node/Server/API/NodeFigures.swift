@@ -273,7 +273,7 @@ struct NodeFigures: Sendable {
     text.add(
       .gauge("novation_unconfirmed_measures", "The risk manager's measures that await a quorum, by `underlying`."),
       underlyings.map { underlying in
-        let count = (underlying.measures ?? []).count { $0.source == "riskManager" }
+        let count = underlying.measures.count { $0.source == "riskManager" }
         return ([("underlying", underlying.name)], Double(count))
       })
   }

@@ -75,11 +75,6 @@ struct Route: Sendable {
     }
   }
 
-  /// The query parameters that each path takes. Clients send the options of a read with any request.
-  static let parameters: [String: Set<Substring>] = Dictionary(
-    all.map { ($0.path, Set("consistency atLeast timeout \($0.query)".split(separator: " "))) }
-  ) { $0.union($1) }
-
   /// The trading listener's allow-list, by path. A path whose methods differ in exposure is left out.
   static let costs: [String: Cost] = Dictionary(grouping: all, by: \.path).compactMapValues { routes in
     guard routes.allSatisfy({ $0.exposure == routes[0].exposure }) else { return nil }

@@ -51,7 +51,7 @@ struct AccountPageFrame {
       <form><input name=address aria-label=Address placeholder="Address (never a secret key)" autocomplete=off \
       autocapitalize=off spellcheck=false value="\(escaped(String(typedAddress.prefix(Self.typedLengthMax))))">\
       <button>Show</button></form></header>
-      <main>\(HTML.alerts(status.marketWarnings ?? [], id: "halts"))\
+      <main>\(HTML.alerts(status.marketWarnings, id: "halts"))\
       \(HTML.alerts(lag + warnings + (status.priceWarnings ?? []), id: "warnings"))\(body)\
       <footer><p>\(footer)</p></footer></main>
       <script nonce=\(nonce)>\(AccountPageAssets.script)</script></body></html>

@@ -31,7 +31,7 @@ struct PrivateBookRoutes: Sendable {
   func book(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let number: BookID = try Self.number(context)
     return try await api.answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         guard let records = PrivateBookRecords(number, in: replica.privateBooks) else { throw Self.noBook(number) }
         let runningTime: Timestamp = replica.system.tables.interchain.runningTime(at: replica.clearing.timestamp)
@@ -46,7 +46,7 @@ struct PrivateBookRoutes: Sendable {
       throw APIError.malformed("seat \"\(text.prefix(40))\" is not a number", hint: Self.seatsHint(number))
     }
     return try await api.answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         guard replica.privateBooks.book(number) != nil else { throw Self.noBook(number) }
         guard let record: SeatRecord = replica.privateBooks.seat(seat, of: number) else {
@@ -59,7 +59,7 @@ struct PrivateBookRoutes: Sendable {
   func sheet(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let number: BookID = try Self.number(context)
     return try await api.answer(
-      try ReadOptions(request, hasProof: true),
+      try ReadOptions(request),
       { replica, point in
         guard replica.privateBooks.book(number) != nil else { throw Self.noBook(number) }
         guard let record: SheetRecord = replica.privateBooks.sheet(of: number) else {

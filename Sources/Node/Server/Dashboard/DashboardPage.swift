@@ -30,10 +30,10 @@ struct DashboardPage {
 
   func render(nonce: String) -> String {
     let status = data.status
-    let raises = (status.underlyings ?? []).flatMap { $0.measures ?? [] }.filter { !$0.restrictsTrading }.map(\.summary)
+    let raises = status.underlyings.flatMap(\.measures).filter { !$0.restrictsTrading }.map(\.summary)
     return """
       \(HTML.head(title: status.name, style: DashboardAssets.style, nonce: nonce))
-      \(HTML.alerts(status.marketWarnings ?? [], id: "halts"))
+      \(HTML.alerts(status.marketWarnings, id: "halts"))
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p>\(accountLink)</header>
       <main>\(HTML.alerts(raises + (status.priceWarnings ?? []) + status.warnings, id: "warnings"))
       \(prices)\(tiles)
@@ -57,7 +57,7 @@ struct DashboardPage {
     let status = data.status
     let role = status.index.map { "validator \($0)" } ?? "observer"
     let state = status.syncing ? "<b class=warn>catching up</b>" : "<b class=good>in sync</b>"
-    let fallback: String = status.fallback?.active == true ? ", <b class=warn>fallback active</b>" : ""
+    let fallback: String = status.fallback.active ? ", <b class=warn>fallback active</b>" : ""
     return "\(escaped(status.network)) network, seen by \(role), <span id=state>\(state)\(fallback)</span> "
       + "<span id=live class=quiet role=status></span>"
   }
@@ -84,7 +84,7 @@ struct DashboardPage {
   }
 
   private var fallbackTile: (String, String, String) {
-    guard let fallback = data.status.fallback else { return ("Fallback", "unknown", "") }
+    let fallback = data.status.fallback
     if !fallback.active, let reason = fallback.reason { return ("Fallback", "unavailable", reason.explanation) }
     return ("Fallback", fallback.active ? "active" : "ready", fallback.tally)
   }

@@ -32,7 +32,7 @@ struct DashboardPrices {
     let point = feed.map {
       " data-time=\($0.time / Duration64.millisecond) data-price=\(Decimal.format($0.price, scale: Decimal.moneyScale))"
     }
-    let status = data.status.underlyings?.first { $0.name == symbol }
+    let status = data.status.underlyings.first { $0.name == symbol }
     let listed = data.instruments.filter { $0.underlying == symbol && !$0.state.hasExpired }
     let (state, style) = Self.state(status?.condition ?? .unknown, listed)
     let facts: [String?] = [

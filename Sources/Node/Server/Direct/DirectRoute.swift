@@ -84,7 +84,7 @@ enum DirectRoute {
       } else {
         nil
       }
-    guard let resource, let query = Query(&target) else { return nil }
+    guard let resource, let query = Query(&target), !query.hasWait else { return nil }
     return .read(
       resource, query.consistency ?? .linearizable, timeout: min(query.timeout ?? .max, APIServer.readTimeout))
   }
@@ -105,6 +105,7 @@ enum DirectRoute {
   private struct Query {
     var consistency: ReadConsistency?
     var timeout: Int64?
+    var hasWait: Bool = false
 
     init?(_ target: inout ByteScanner) {
       if target.isAtEnd { return }
@@ -125,7 +126,9 @@ enum DirectRoute {
           } else {
             return nil
           }
-        } else if !target.skip("wait=final") {
+        } else if target.skip("wait=final") {
+          hasWait = true
+        } else {
           return nil
         }
       } while target.skip("&")

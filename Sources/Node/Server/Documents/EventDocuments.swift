@@ -23,7 +23,7 @@ public struct EventDocument: Codable, Sendable {
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
   public var counterparty: String?
   public var instrument: String?
-  /// Bought, or with a minus sold.
+  /// Bought, or with a minus sold. Of a settlement, the position that it ends.
   public var quantity: String?
   /// For one contract; of a settlement, of the underlying.
   public var price: String?
@@ -65,7 +65,6 @@ public struct EventsDocument: Codable, Sendable {
   public var first: UInt64
   public var head: UInt64
   /// Of the state after `head`.
-  public var height: UInt64
   public var stateRoot: String
   /// Always "local": it is read from this node's own ledger.
   public var consistency: String

@@ -39,7 +39,7 @@ struct MarketRoutes: Sendable {
       do {
         return try await indexedTrades(of: id, page, request, present, options.consistency)
       } catch let refusal as APIError {
-        // Release 0.2.0 gave these answers without an index.
+        // A node without the index still has the latest trades.
         if let absence = present.absence, refusal.code == "historyOff" { throw absence }
         guard mayUseMemory else { throw refusal }
       }

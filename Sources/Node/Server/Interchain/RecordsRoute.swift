@@ -19,7 +19,7 @@ struct RecordsRoute: Sendable {
   let api: APIServer
 
   func answer(_ request: Request) async throws -> Response {
-    let options: ReadOptions = try ReadOptions(request, hasProof: true)
+    let options: ReadOptions = try ReadOptions(request)
     let after: Height? = try request.uri.queryParameters.height("after")
     let names: [RecordName] = try await names(in: request)
     guard options.wantsProof else {

@@ -45,14 +45,7 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
       if let warning = head.headers.first(name: "Account-Warning") {
         onWarning(printable(String(warning.prefix(1000))))
       }
-      guard let names = HTTPReply(head).ignoredParameters else { return promise.succeed(.events(stream)) }
-      let error: JSONValue = [
-        "code": "ignoredParameters", "message": .string("these topics cannot be filtered by \(names)"),
-        "hint": "Omit the filter, or choose a topic that takes it.",
-      ]
-      let body = JSONText.render(JSONValue.object(["error": error]), pretty: false)
-      promise.succeed(.refused(HTTPReply(status: 400, body: Array(body.utf8))))
-      continuation.finish()
+      promise.succeed(.events(stream))
     } else {
       refusal = HTTPReply(head)
     }

@@ -41,9 +41,6 @@ public struct HTTPReply: Sendable, Equatable {
 
   public var contentType: String? { headers["content-type"] }
 
-  /// The query parameters that had no effect, separated by commas.
-  public var ignoredParameters: String? { headers["ignored-parameters"].map { printable(String($0.prefix(200))) } }
-
   /// Seconds that a Retry-After header asks for, at most a day.
   public var retryAfter: Int? { retryAfter(now: Clock.wall) }
 

@@ -5,17 +5,14 @@ quadratic work for concurrent requests, and a cancellation could leave one of it
 """
 
 import asyncio
-import re
 from collections.abc import AsyncIterator, Iterator
 from contextlib import contextmanager
 from http.cookiejar import CookieJar
-from importlib import metadata
 from weakref import WeakSet
 
 import httpx
 
 from ._endpoint import Endpoint
-from ._errors import advise
 from ._node import Failure, Node, Reply, Request
 from ._process import ProcessLocal
 
@@ -54,8 +51,6 @@ class AsyncNode(Node):
     def __init__(self, endpoint: Endpoint) -> None:
         super().__init__(endpoint)
         self._local: ProcessLocal[_Connections] = ProcessLocal()
-        if not endpoint.is_socket and _has_old_anyio():
-            advise("AsyncClient cannot connect over TCP with anyio 3.6 or older: run pip install --upgrade anyio")
 
     @staticmethod
     async def sleep(seconds: float) -> None:
@@ -116,14 +111,6 @@ class _AsyncReply:
         if self._http and self._connections.loop is asyncio.get_running_loop():
             await self.head.aclose()
             await self._http.aclose()
-
-
-def _has_old_anyio() -> bool:
-    """Before 3.7, anyio leaves a task marked as cancelled after it has connected over TCP."""
-    try:
-        return re.match(r"[0-2]\.|3\.[0-6]\.", metadata.version("anyio")) is not None
-    except metadata.PackageNotFoundError:
-        return False
 
 
 @contextmanager

@@ -7,8 +7,9 @@ from dataclasses import replace
 from typing import Self, TypeVar
 
 from ._documents import parse
-from ._errors import ProofError, ReadError, malformed_as
+from ._errors import InvalidInput, ProofError, ReadError, malformed_as
 from ._node import Failure, Node, Request
+from ._release import check_release
 from ._wire import hex32
 
 T = TypeVar("T")
@@ -60,6 +61,8 @@ class Pool:
             self._checked.discard(node)
             message = f"{node.name} serves the chain {chain_id}, not {self.chain_id}"
             raise Failure(message, "wrongChain", is_temporary=False, is_unsent=True)
+        if node not in self._checked:
+            await check_release(node, seconds)
         self._checked.add(node)
         # A network only adds sources, so a shorter list is from a node that is behind.
         self.sources = max(self.sources, sources, key=len)
@@ -132,6 +135,8 @@ class Attempts:
             except ReadError as error:
                 self.failed(node, Failure(str(error), error.code, is_temporary=False))
             except Failure as failure:
+                if failure.code == "badParameter" and failure.hint is not None:
+                    raise InvalidInput(failure.message) from None
                 if failure.hint is None or (failure.status != 400 and failure.code != "notFound"):
                     self.failed(node, failure)
                 elif is_prunable and failure.code == "notFound":

@@ -36,7 +36,7 @@ class Request:
     headers: Mapping[str, str] = field(default_factory=dict)
 
     def build(self, http: httpx.Client | httpx.AsyncClient, seconds: float) -> httpx.Request:
-        # httpx would write a space as +, which nodes up to 0.3.0 take literally.
+        # httpx would write a space as +, which a node reads as a space only in a time.
         target = f"{self.path}?{urlencode(self.query, quote_via=quote)}" if self.query else self.path
         method, headers = "GET", {"Accept-Encoding": "gzip"}
         if self.body is not None:

@@ -21,7 +21,7 @@ class Rejected(NovationError):
         rule = f" ({receipt.rule})" if receipt.rule else ""
         message, hint = words_of(receipt.document.get("error"))
         figures = figures_of(receipt.document)
-        explanation = " ".join(filter(None, (message, _sentence(figures), hint)))
+        explanation = " ".join(filter(None, (message, figures.summary if figures else None, hint)))
         outcome = f"transaction {receipt.transaction} was rejected: {receipt.rejection}{rule}"
         super().__init__(f"{outcome}. {explanation}" if explanation else outcome)
         self.receipt: Receipt = receipt
@@ -37,21 +37,6 @@ class Rejected(NovationError):
         self.required_margin: Decimal | None = figures.required_margin if figures else None
         self.equity: Decimal | None = figures.equity if figures else None
         self.shortfall: Decimal | None = figures.shortfall if figures else None
-
-
-def _sentence(figures: RejectionFigures | None) -> str | None:
-    if figures is None or figures.summary:
-        return figures.summary if figures else None
-    # Nodes up to 0.4.0 give the figures without words.
-    named = {
-        "tick size": figures.tick,
-        "lot size": figures.lot,
-        "mark": figures.mark_price,
-        "required margin": figures.required_margin,
-        "equity": figures.equity,
-        "shortfall": figures.shortfall,
-    }
-    return " ".join(f"The {name} is {value:f}." for name, value in named.items() if value is not None)
 
 
 class Unknown(NovationError):

@@ -1,16 +1,13 @@
-"""Keyword arguments as query parameters, and what to do about those that a node ignored."""
+"""Keyword arguments as query parameters."""
 
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 
 from ._errors import InvalidInput, warn
 
 Parameter = str | int | Decimal | date | Sequence[str | int | Decimal | date] | None
-
-# These say how to answer, and select nothing. Without them, the answer is still to the question that was asked.
-_OPTIONS: frozenset[str] = frozenset({"depth", "limit", "proof", "wait"})
 
 
 def query_of(parameters: Mapping[str, Parameter]) -> dict[str, str]:
@@ -24,17 +21,6 @@ def query_of(parameters: Mapping[str, Parameter]) -> dict[str, str]:
             if query.setdefault(key, text) != text:
                 raise InvalidInput(f"{key} is given in two spellings, with different values")
     return query
-
-
-def report_ignored(path: str, ignored: Collection[str], given: Iterable[str], tolerated: Collection[str] = ()) -> None:
-    """Raises `InvalidInput`, or only warns if all the `ignored` parameters are options or `tolerated`."""
-    if not ignored:
-        return
-    spelling = {_key(name): name for name in given}
-    names = ", ".join(repr(spelling.get(key, key)) for key in ignored)
-    if not _OPTIONS.union(tolerated).issuperset(ignored):
-        raise InvalidInput(f"the node does not apply {names} to this request: see {path} in docs/openapi.yaml")
-    warn(f"the node ignored {names} in this request to {path}")
 
 
 def _key(name: str) -> str:

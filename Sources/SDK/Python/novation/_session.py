@@ -18,7 +18,7 @@ from ._key import FilePath
 from ._marks import MarketMemory
 from ._names import Names
 from ._node import Failure, Node, Request
-from ._parameters import Parameter, query_of, report_ignored
+from ._parameters import Parameter, query_of
 from ._sending import Sender
 from ._signed_ids import SignedClientIDs
 from ._transaction import Transaction
@@ -155,17 +155,10 @@ class Session:
         body: bytes | Document | None = None,
     ) -> T:
         """A GET, or a POST of `body`. If `read` finds an answer malformed or unproven, another node is asked."""
-
-        def read_reply(reply: bytes) -> tuple[T, list[str]]:
-            document = parse(reply)
-            return read(document), [str(name) for name in document.get("ignoredParameters", ())]
-
         headers: dict[str, str] = {}
         if isinstance(body, dict):
             body, headers["Content-Type"] = json.dumps(body).encode(), "application/json"
-        value, ignored = await self._fetch(Request(path, query_of(parameters), body, headers), read_reply)
-        report_ignored(path, ignored, parameters)
-        return value
+        return await self._fetch(Request(path, query_of(parameters), body, headers), lambda reply: read(parse(reply)))
 
     async def _glance(self, path: str, query: dict[str, str]) -> Document | None:
         """A local read for a guard, which an order is waiting for. It gives None rather than try again."""

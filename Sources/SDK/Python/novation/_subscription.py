@@ -11,7 +11,7 @@ from ._errors import InvalidInput, ReadError, advise, malformed_as, printable
 from ._failover import Attempts, Pool
 from ._frames import Frame, Frames
 from ._node import Failure, Node, Request
-from ._parameters import Parameter, query_of, report_ignored
+from ._parameters import Parameter, query_of
 from ._process import ProcessLocal
 
 # A node that follows the chain sends an event or a position every second. After this long without either, it is
@@ -19,8 +19,6 @@ from ._process import ProcessLocal
 _SILENCE_SECONDS: int = 5
 _SNAPSHOTS_MAX: int = 100_000
 _PATH: str = "/v1/stream"
-# Release 0.3.0 took these with any topic, so one that the topics do not use is only a warning.
-_RELEASED_FILTERS: frozenset[str] = frozenset({"account", "instruments", "underlying", "expiry"})
 
 
 def stream_request(
@@ -31,7 +29,7 @@ def stream_request(
         raise InvalidInput("give at least one topic, such as trades, books or account, each as a positional argument")
     if after is not None and not re.fullmatch(r"(0|[1-9]\d*)(\.[\w.]+)?", str(after), re.ASCII):
         raise InvalidInput(f"after must be a height or an event's cursor, not {after!r}")
-    # Nodes up to 0.3.0 know no addresses.
+    # A mistyped address is refused before any node is asked.
     if isinstance(account := filters.get("account"), str) and resembles_address(account):
         filters["account"] = account_bytes(account, "account").hex()
     return query_of({**filters, "topics": topics}), None if after is None else str(after)
@@ -48,23 +46,21 @@ class Subscription:
         # Of the last frame that was taken, which is ahead of the caller by `pending`.
         self._cursor: str | None = after
         self._connection: ProcessLocal[Frames] = ProcessLocal()
-        # What the first node left out of the query. None before the subscription is open.
-        self._ignored: set[str] | None = None
+        self._is_open: bool = False
         # Why the account's stream will stay empty, if a node has said so.
         self._warning: str | None = None
 
     async def open(self) -> None:
-        if self._ignored is not None or self.is_closed:
+        if self._is_open or self.is_closed:
             return
-        ignored = await Attempts(self._pool).read(self._connect)
+        await Attempts(self._pool).read(self._connect)
         try:
-            report_ignored(_PATH, sorted(ignored), self._query, _RELEASED_FILTERS)
             if self._warning:
                 advise(printable(self._warning))
         except Exception:
             await self.close()
             raise
-        self._ignored = ignored
+        self._is_open = True
 
     async def close(self) -> None:
         self.is_closed = True
@@ -102,29 +98,24 @@ class Subscription:
         try:
             await self._connect(node, seconds)
         except Failure as failure:
-            # A node has served this query, so this one may only be older.
+            # A node has served this query, so another one may serve it again.
             failure.hint = None
             raise
 
-    async def _connect(self, node: Node, seconds: float) -> set[str]:
-        """Gives the parameters that the node ignores."""
-        if self._cursor or self._ignored is not None:
+    async def _connect(self, node: Node, seconds: float) -> None:
+        if self._cursor or self._is_open:
             # The node may have come back with another chain, where a cursor means something else.
             await self._pool.check_chain(node, seconds, again=True)
         headers = {"Last-Event-ID": self._cursor} if self._cursor else {}
         reply = await node.open(Request(_PATH, self._query, headers=headers), _SILENCE_SECONDS)
         frames = Frames(node, reply)
         try:
-            ignored = set(reply.head.headers.get_list("Ignored-Parameters", split_commas=True))
-            if self._ignored is not None and (unknown := ignored - self._ignored - _RELEASED_FILTERS):
-                raise ReadError(f"{node.name} does not know the filter {min(unknown)}", "badResponse")
             self._take(*await self._opening(frames))
         except BaseException:
             await frames.close()
             raise
         self._connection.set(frames)
         self._warning = reply.head.headers.get("Account-Warning")
-        return ignored
 
     async def _opening(self, frames: Frames) -> list[Frame]:
         """Reads up to the first position, so that the snapshots are whole and a later break leaves no gap."""

@@ -12,9 +12,6 @@ struct NodeLink: Sendable {
 
   func list() async throws(CommandFailure) -> FeedList {
     let reply: HTTPReply = try await send(.get(RequestPath("oracle", "feeds").description))
-    guard reply.status != 404 else {
-      throw CommandFailure(.failed, "the node is older than this feeder", hint: "restart it with this executable")
-    }
     guard let list = FeedList(try document(FeedListDocument.self, in: reply)) else {
       throw NodeAPI.failure(.malformed("a time in the list of feeds is invalid"))
     }

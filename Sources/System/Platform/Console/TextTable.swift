@@ -56,13 +56,8 @@ public struct TextTable: Sendable {
 
   public let columns: [Column]
   public private(set) var rows: [[Cell]] = []
-  private let pipeOrder: [String]
 
-  /// - Parameter pipeOrder: The titles of the columns that come first in a pipe, where scripts read them by position.
-  public init(_ columns: [Column], pipeOrder: [String] = []) {
-    self.columns = columns
-    self.pipeOrder = pipeOrder
-  }
+  public init(_ columns: [Column]) { self.columns = columns }
 
   /// Missing cells are empty; there must not be more cells than columns.
   public mutating func add(_ cells: [Cell]) {
@@ -72,8 +67,7 @@ public struct TextTable: Sendable {
 
   /// Lines that end in a line end, without trailing spaces.
   public func render(style: Style = Style(isOn: false)) -> String {
-    if style.isPiped, !pipeOrder.isEmpty { return inPipeOrder.render(style: style) }
-    return shown(in: style).drawn(in: style)
+    shown(in: style).drawn(in: style)
   }
 
   private func drawn(in style: Style) -> String {
@@ -112,14 +106,6 @@ public struct TextTable: Sendable {
         table.rows[row][column].text = places > Self.paddedPlacesMax ? amount.exactText : amount.text(places: places)
       }
     }
-    return table
-  }
-
-  private var inPipeOrder: TextTable {
-    let first = pipeOrder.compactMap { title in columns.firstIndex { $0.title == title } }
-    let order = first + columns.indices.filter { !first.contains($0) }
-    var table = TextTable(order.map { columns[$0] })
-    table.rows = rows.map { row in order.map { row[$0] } }
     return table
   }
 

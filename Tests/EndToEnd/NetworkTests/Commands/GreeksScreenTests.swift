@@ -35,11 +35,11 @@ extension NetworkTests {
       #expect(table.contains("ONE LONG CONTRACT") && table.contains(/delta +0\.5398\n/), "\(table)")
     }
 
-    @Test func aPipeKeepsItsColumnsAndGetsThePositionsBehindThem() throws {
-      let rows = try show(account, columns: nil).split(separator: "\n").map { $0.split(separator: /\s{2,}/) }
-      try #require(rows.prefix(2).map(\.count) == [13, 13], "\(rows)")
-      #expect([rows[0][5], rows[1][5]] == ["DELTA OF 1 LONG", "0.309310748522"])
-      #expect([rows[0][9], rows[1][9]] == ["POSITION DELTA", "-0.9279"])
+    @Test func aPipeGetsTheTablesOfAScreen() throws {
+      func words(columns: Int?) throws -> [Substring] {
+        try show(account, columns: columns).replacing(",", with: "").split(whereSeparator: \.isWhitespace)
+      }
+      #expect(try words(columns: nil) == words(columns: 200))
     }
 
     private func show(_ subject: String, columns: Int?) throws -> String {

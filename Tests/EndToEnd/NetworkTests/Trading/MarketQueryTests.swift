@@ -146,7 +146,7 @@ extension NetworkTests {
     }
 
     /// The server's list of each route's parameters must have those that are described.
-    @Test func onlyUnknownParametersAreNamedAsIgnored() {
+    @Test func onlyUnknownParametersAreRefused() {
       let paths = openAPI.document["paths"]
       for path in paths.keys where path != "/" && path != "/account" {
         let isRead = paths[path]["get"] != .null
@@ -154,11 +154,17 @@ extension NetworkTests {
           .filter { $0["in"].text == "query" }.map { $0["name"].text }
         let target = path.replacing(/\{\w+\}/, with: "1") + "?" + (names + ["colour"]).map { $0 + "=x&" }.joined()
         let answer = isRead ? devnet.api(0).get(target) : devnet.api(0).post(target, [])
-        #expect(answer.headers["ignored-parameters"] == "colour", "\(target)")
+        #expect(answer.status == 400 && answer.json["error"]["message"].text.contains("\"colour\""), "\(target)")
       }
-      let answer = devnet.api(0).get("/v1/trades/\(future.name)?count=5&a\"%0d<=1&count=6")
-      #expect(answer.status == 200 && answer.json["ignoredParameters"].list.map(\.text) == ["a?%0d?", "count"])
-      #expect(answer.json.keys.contains("trades") && answer.headers["content-length"] == String(answer.body.utf8.count))
+      let targets = [
+        "/v1/trades/\(future.name)?limit=5&limit=6", "/v1/trades/\(future.name)?a\"%0d<=1",
+        "/v1/accounts/\(devnet.account("bob"))?wait=final",
+      ]
+      for target in targets {
+        let answer = devnet.api(0).get(target)
+        #expect(answer.status == 400 && answer.json["error"]["code"].text == "badParameter", "\(target)")
+      }
+      #expect(devnet.api(0).get("/v1/trades/\(future.name)?limit=5&limit=5&").status == 200)
     }
 
     @Test func badRequestsAreRefusedAsDescribed() {

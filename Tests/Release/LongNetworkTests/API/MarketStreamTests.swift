@@ -124,27 +124,22 @@ extension NetworkTests {
       #expect(events[0].name == "expiryGreeks" && events[0].data["height"].integer > 250)
     }
 
-    @Test func filtersAreAppliedOrNamed() async throws {
+    @Test func filtersAreAppliedOrRefused() throws {
       let devnet = try start()
       defer { devnet.tearDown() }
-      for (query, names) in [
-        ("trades&underlyng=ETH", "underlyng"), ("marks&underlying=BTC&expiry=1APR26", "expiry, underlying"),
+      for (query, refused) in [
+        ("trades&underlyng=ETH", "underlyng"), ("marks&underlying=BTC&expiry=1APR26", "underlying"),
         ("trades&account=\(devnet.account("bob"))", "account"), ("blocks&instruments=BTC-1APR26", "instruments"),
-        ("greeks&instruments=BTC-1APR26&underlying=ETH&from=1", "from, underlying"),
+        ("greeks&instruments=BTC-1APR26&underlying=ETH&from=1", "underlying"),
         ("books&underlying=BTC&underlying=ETH", "underlying"), ("greeks,blocks&underlying=BTC&underlying=BTC", ""),
       ] {
         let socket = try #require(Socket(unix: devnet.socket(0)))
         socket.send("GET /v1/stream?topics=\(query) HTTP/1.0\r\n\r\n")
         let answer = Answer(Array(socket.text(until: "\r\n\r\n").utf8))
-        #expect(answer.status == 200 && answer.headers["ignored-parameters", default: ""] == names, "\(query)")
-      }
-      let reply = try await HTTPClient(socket: devnet.socket(0)).events("/v1/stream?topics=marks&underlying=BTC")
-      let code: String? = if case .refused(let refusal) = reply { NodeAPI.refusal(refusal).code } else { nil }
-      #expect(code == "ignoredParameters")
-      try await confirmation { heard in
-        var api = NodeAPI(socket: devnet.socket(0))
-        api.onIgnored = { if $0 == "underlyng" { heard() } }
-        _ = try await api.read(RequestPath("instruments").with("underlyng", "ETH"), timeout: .seconds(30))
+        #expect(answer.status == (refused.isEmpty ? 200 : 400), "\(query)")
+        guard answer.status == 400 else { continue }
+        let message = devnet.api(0).get("/v1/stream?topics=\(query)").json["error"]["message"].text
+        #expect(message.contains("\"\(refused)\""), "\(query): \(message)")
       }
 
       for time in ["2026-04-01+08:00", "2026-04-01T09:00+01:00", "2026-04-01+09:00%2B01:00", "1+Apr+2026"] {

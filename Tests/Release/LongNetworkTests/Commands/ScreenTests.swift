@@ -65,7 +65,7 @@ extension NetworkTests {
         live.summary)
     }
 
-    /// One line a row, with the columns of 0.1.0 first.
+    /// One line a row, with the columns in the order of a screen.
     private func piped(_ devnet: Devnet) throws {
       func lines(_ command: String) -> [[Substring]] {
         devnet.run(command.components(separatedBy: " ") + ["--socket", devnet.socket(0)]).output.split(separator: "\n")
@@ -74,14 +74,16 @@ extension NetworkTests {
       let instrument = lines("query instrument \(call)")
       #expect(
         instrument.first?.joined(separator: ",")
-          == "INSTRUMENT,STATE,BID,ASK,LAST,MARK,INDEX,SETTLEMENT PRICE,VOLUME,OPEN INTEREST,TICK,LOT,EXPIRY")
-      #expect(instrument.dropFirst().first?.prefix(5) == [call[...], "open", "5005", "7000", "7000"])
+          == "INSTRUMENT,STATE,BID,ASK,MARK,SETTLEMENT PRICE,OPEN INTEREST,LAST,VOLUME,TICK,LOT,INDEX,EXPIRY")
+      #expect(instrument.dropFirst().first?.prefix(4) == [call[...], "open", "5005", "7000"])
       let validators = lines("validator list")
       #expect(
         validators.first?.count == 9 && validators.dropFirst().first?.contains { $0.count == 64 } == true,
         "\(validators)")
       let strike = try #require(lines("chain BTC --expiry 22APR26").first { $0.contains("5005") })
-      #expect(strike.count == 17 && strike[5] == "100000" && strike[11...13] == ["5005", "7000", "3.21"], "\(strike)")
+      #expect(
+        strike.count == 17 && strike[8] == "100000" && strike[0...1] == ["5005", "7000"] && strike[4] == "3.21",
+        "\(strike)")
       let orders = lines("order list bob").first { $0.contains(call[...]) }
       #expect(orders?.suffix(3) == ["18446744073709551615", "4294967295", "1.79"], "\(orders ?? [])")
       let quote = lines(

@@ -31,7 +31,7 @@ extension NetworkTests {
       for _ in 0..<3 {
         let load = Program.runTool(
           ["curl", "-s", "--noproxy", "*", "--parallel", "--parallel-immediate", "--parallel-max", "60"]
-            + ["http://127.0.0.1:\(port)/metrics?n=[1-120]"])
+            + ["http://127.0.0.1:\(port)/metrics?timeout=[1-120]"])
         try #require(load.code == 0, process.summary)
         most = max(most, process.threads)
       }

@@ -79,6 +79,7 @@ extension NetworkTests {
 
       try devnet.accepts("risk reduce-only BTC --reason \(reason) --key bob")
       #expect(measures().map { $0["reason"].text } == [reason] && measures().first?["until"] != .null)
+      #expect(api.status["underlyings"].list.map { $0["condition"].text } == ["reduceOnly", "open"])
       for screen in ["status", "top --once", "chain BTC", "query instrument \(future.name)"] {
         #expect(try devnet.accepts(screen).contains(reason), "\(screen)")
       }

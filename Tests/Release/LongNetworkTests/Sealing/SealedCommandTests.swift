@@ -121,7 +121,10 @@ extension NetworkTests {
         expectOpened(result)
         #expect(result.json["fills"].list.isEmpty != fills, result.summary)
         let requests = proxy.takeRequests()
-        #expect(requests.map(\.path) == before + common, "\(arguments)")
+        var expected = before + common
+        // After its first answer, the command asks for the node's release.
+        expected.insert("/v1/status", at: 1)
+        #expect(requests.map(\.path) == expected, "\(arguments)")
         for request in requests {
           let names = request.target.matches(of: /[?&](\w+)=/).map(\.1)
           #expect(Set(names).isSubset(of: ["timeout", "proof", "wait", "consistency"]), "\(request.target)")

@@ -73,11 +73,10 @@ import Testing
 
   @Test func aPipeGetsOneLineARow() {
     let pipe = Style(isOn: false, width: TextLayout.unlimitedWidth)
-    var table = TextTable(
-      [.init("KEY"), .init("EMPTY"), .init("NAME", priority: .optional)], pipeOrder: ["NAME", "GONE"])
+    var table = TextTable([.init("KEY"), .init("EMPTY"), .init("NAME", priority: .optional)])
     table.add([.init(hash + hash), "", "node0"])
     let lines = table.render(style: pipe).split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
-    #expect(lines == [["NAME", "KEY", "EMPTY"], ["node0", hash + hash]])
+    #expect(lines == [["KEY", "EMPTY", "NAME"], [hash + hash, "node0"]])
     #expect(table.render(style: Style(isOn: false, width: 200)).hasPrefix("KEY"))
     var facts = Facts()
     facts.add("signature", hash + hash)

@@ -151,9 +151,9 @@ class OracleExpiry(Model):
     forward: Decimal
     volatilities: list[Decimal]
     confidence: Decimal
-    # "observed", "carried" or "overdue". Like `observed_at`, it is None from a node before release 0.5.0.
-    origin: str | None = None
-    observed_at: datetime | None = None
+    # "observed", "carried" or "overdue".
+    origin: str
+    observed_at: datetime
 
 
 class OracleUnderlying(Model):

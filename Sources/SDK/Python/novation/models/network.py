@@ -1,6 +1,5 @@
 """The network's state and terms."""
 
-from dataclasses import field
 from datetime import datetime
 from decimal import Decimal
 
@@ -25,7 +24,7 @@ class UnderlyingStatus(Model):
     name: str
     condition: str
     price_age_seconds: int | None
-    measures: list[Measure] = field(default_factory=list)
+    measures: list[Measure]
 
 
 class Status(Model):

@@ -43,7 +43,7 @@ import Testing
     let state = """
       {"liquidations":[\(accounts.joined(separator: ","))],"height":9,"stateRoot":"","consistency":"local",
        "funds":{"insurance":"0","houseCapital":"0","defaultFund":"0","claims":"0","required":"0","houseRequired":"0",
-       "coverage":null,"members":[],"backstops":[]}}
+       "earnedFees":"0","coverage":null,"members":[],"backstops":[]}}
       """
     let debt = log.badDebt(try JSONText.read(LiquidationsDocument.self, Array(state.utf8)))
     #expect(debt.total == "5570.000000" && debt.outstanding == "70.000000")

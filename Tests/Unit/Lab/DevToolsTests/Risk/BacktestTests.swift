@@ -71,7 +71,7 @@ import Testing
   func aFrozenFeedGivesNoCoverage(minutes: Int64, indexMoves: Bool) throws {
     let report = try hold([(0, 100_000), (minutes, 100_000)]) { if indexMoves { $0[1].index = [100_010] } }
     #expect([report.trials, report.inconclusive] == [0, 1])
-    #expect(report.portfolios.map(\.trials) == [0])
+    #expect(report.portfolios.isEmpty)
     #expect(report.coverage == 0 && !report.isUpperBound)
     #expect(report.untested.map(\.reason) == ["its prices are frozen"])
   }

@@ -100,12 +100,4 @@ import Testing
     #expect(NodeWarnings.clock(lead: 7_000_000_000, isInFallback: true) == nil)
     #expect(NodeWarnings.clock(lead: -3_000_000_000, isInFallback: true)?.contains("behind") == true)
   }
-
-  @Test func aBlockOfAnOlderNodeHasNoLeaderBy() throws {
-    let older = """
-      {"height":7,"hash":"","parent":"","stateRoot":"","timestamp":"","view":9,"leader":1,"transactions":[],"consistency":"local"
-      """
-    #expect(try JSONText.read(BlockDocument.self, Array((older + "}").utf8)).leaderBy == nil)
-    #expect(try JSONText.read(BlockDocument.self, Array((older + #","leaderBy":"coin"}"#).utf8)).leaderBy == .coin)
-  }
 }

@@ -106,8 +106,9 @@ import Wire
 
   @Test func aChangeNamesTheAwaitedNodesThatAreNotConnected() {
     let change = ValidatorsDocument.Change(
-      id: 1, kind: "add", summary: "", proposer: "v0", approvals: [], needed: 3, state: "scheduled",
-      waitsFor: "dealings from v1, v2", proposedAt: 1, failures: 0, awaited: ["v1", "v2"])
+      id: 1, kind: "add", summary: "", values: [], proposer: "v0", approvals: [], needed: 3, state: "scheduled",
+      waitsFor: "dealings from v1, v2", proposedAt: 1, failures: 0, stage: "dealings", awaited: ["v1", "v2"],
+      cause: "proposal")
     #expect(change.naming(disconnected: ["v3"]).waitsFor == change.waitsFor)
     #expect(
       change.naming(disconnected: ["v2", "v3"]).waitsFor == "dealings from v1, v2; v2 is not connected to this node")

@@ -90,7 +90,7 @@ import Threshold
     let rotated = Chamber()
     try rotated.decide(.replaceKeyAndAddress(rotated.keys[1], by: key(7), host: "10.0.2.1", port: 7001))
     let rotation = try #require(report(rotated, try beginNextChange(in: rotated)).first)
-    #expect(rotation.awaited == ["v0", "v1", "v2", "v3"] && rotation.values?.map(\.name) == ["key", "address"])
+    #expect(rotation.awaited == ["v0", "v1", "v2", "v3"] && rotation.values.map(\.name) == ["key", "address"])
   }
 
   @Test func `CHANGE-9 A resharing says why a node that it waits for cannot vote`() throws {

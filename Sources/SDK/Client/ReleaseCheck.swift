@@ -1,0 +1,37 @@
+// Whether a node's release is recent enough for this client.
+
+public import Platform
+import Synchronization
+
+/// A client works with nodes of its own release, of the one before, and of later ones. The answers of an older node lack
+/// fields, so it gets one clear refusal. An instance is for one node, and asks it once.
+public final class ReleaseCheck: Sendable {
+  /// The release before this one.
+  private static let oldest: [Int] = [0, 6, 0]
+  private static let patience: Duration = .seconds(2)
+
+  private let verdict: Mutex<Result<Void, CommandFailure>?> = Mutex(nil)
+
+  public init() {}
+
+  /// Throws if the node is too old. One that does not tell its release passes, and its answers then speak for themselves.
+  public func require(of client: HTTPClient) async throws(CommandFailure) {
+    if let known = verdict.withLock({ $0 }) { return try known.get() }
+    let reply = try? await client.send(.get(RequestPath("status").description), timeout: Self.patience)
+    let release = reply.flatMap { JSONText.parse(JSONValue.self, $0.body) }?["version"]?.string
+    let found = Self.verdict(on: release ?? "")
+    verdict.withLock { $0 = found }
+    try found.get()
+  }
+
+  private static func verdict(on release: String) -> Result<Void, CommandFailure> {
+    let numbers = release.split(separator: ".").compactMap { Int($0) }
+    guard numbers.count == oldest.count, numbers.lexicographicallyPrecedes(oldest) else { return .success(()) }
+    return .failure(
+      CommandFailure(
+        .failed, "the node runs release \(name(numbers)), and this client needs \(name(oldest)) or later",
+        hint: "upgrade the node, or use the client of its release"))
+  }
+
+  private static func name(_ numbers: [Int]) -> String { numbers.map { String($0) }.joined(separator: ".") }
+}
