@@ -237,7 +237,7 @@ class CcxtOrderTests(TwoTraders):
             ({"stopLossPrice": low}, "atOrBelow", True),
             ({"takeProfitPrice": high}, "atOrAbove", True),
         ):
-            order = self.offer(symbol, 1, price, **params)
+            order = self.offer(symbol, 1, price * 0.45, **params)
             expected = ("open", next(iter(params.values())), is_reducing)
             for found in (order, self.maker.fetch_order(order["id"])):
                 self.assertEqual(pick(found, "status triggerPrice reduceOnly"), expected)

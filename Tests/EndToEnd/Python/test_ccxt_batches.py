@@ -73,7 +73,7 @@ class CcxtBatchTests(TwoTraders):
     def test_a_batch_of_cancels_ignores_neither_its_ids_nor_the_parameters_of_an_order(self) -> None:
         symbol, price = self.contract("-2800-C")
         first = self.offer(symbol, 1, price)
-        stop = self.offer(symbol, 1, price, triggerPrice=price / 2)
+        stop = self.offer(symbol, 1, price / 3, triggerPrice=price / 2)
         self.assertEqual(ids(self.maker.cancel_orders([first["id"]], symbol, {"clientOrderIds": []})), [first["id"]])
         cancel = self.maker.cancel_orders_for_symbols
         self.assertRaises(ccxt.BadRequest, cancel, [{"id": stop["id"], "params": {"subAccount": "other"}}])
@@ -165,7 +165,7 @@ class CcxtExitTests(TwoTraders):
         cheap, target = mark * 8 // 10, mark * 85 // 100
         self.offer(symbol, 1, cheap + 1, allowFarPrice=True)
         patiently(self.maker.create_order, symbol, "limit", "buy", 1, cheap)
-        params = {"stopLoss": mark / 2, "takeProfit": {"triggerPrice": target, "price": cheap}}
+        params = {"stopLoss": mark / 2, "takeProfit": {"triggerPrice": target, "price": cheap}, "allowFarPrice": True}
         self.assertEqual(patiently(self.taker.create_order, symbol, "market", "buy", 1, None, params)["filled"], 1)
         until(lambda: not self.taker.fetch_position(symbol), "the exit")
         self.assertEqual(statuses(self.taker.fetch_orders(symbol)), ["closed", "canceled", "closed"])
@@ -199,8 +199,6 @@ class CcxtExitTests(TwoTraders):
         symbol, price = self.contract("-3500-P")
         low = {"triggerPrice": price / 2}
         for error, params in (
-            (ccxt.InvalidOrder, {"stopLoss": price * 2}),
-            (ccxt.InvalidOrder, {"takeProfit": low}),
             (ccxt.InvalidOrder, {"stopLoss": {**low, "amount": 0.5}}),
             (ccxt.InvalidOrder, {"stopLoss": {**low, "priceType": "last"}}),
             (ccxt.InvalidOrder, {"stopLoss": low, "triggerPrice": price * 2}),
@@ -220,14 +218,14 @@ class CcxtWideSpreadTests(TwoTraders):
     def test_a_stop_that_has_been_reached_already_is_refused_with_its_entry(self) -> None:
         symbol, mark = self.contract("-4550-P")
         self.addCleanup(execute, self.accounts["maker2"], Cancel(all=True))
-        index, ask = self.taker.fetch_ticker(symbol)["indexPrice"], mark * 12 // 10
-        self.offer(symbol, 1, ask, allowFarPrice=True)
+        index, ask = self.taker.fetch_ticker(symbol)["indexPrice"], mark * 11 // 10
+        self.offer(symbol, 1, ask)
         buy = partial(patiently, self.taker.create_order, symbol, "limit", "buy", 1, ask)
         # A put falls as the index rises, so its stop belongs above the index.
         on_index = {"priceType": "index", "price": mark}
-        for stop in (mark * 1.1, {**on_index, "triggerPrice": index * 0.9}):
-            with self.subTest(stop), self.assertRaisesRegex(ccxt.InvalidOrder, "stopLoss.*at once"):
-                buy({"stopLoss": stop, "allowFarPrice": True})
+        for stop in (mark * 1.05, {**on_index, "triggerPrice": index * 0.9}):
+            with self.subTest(stop), self.assertRaisesRegex(ccxt.InvalidOrder, "the stop .* at once"):
+                buy({"stopLoss": stop})
         self.assertEqual(self.taker.fetch_orders(symbol), [])
-        buy({"stopLoss": {**on_index, "triggerPrice": index * 1.1}, "allowFarPrice": True})
+        buy({"stopLoss": {**on_index, "triggerPrice": index * 1.1}})
         self.assertEqual([pick(row, "side amount") for row in self.taker.fetch_open_orders(symbol)], [("sell", 1)])

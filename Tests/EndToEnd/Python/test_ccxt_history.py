@@ -45,7 +45,7 @@ class CcxtHistoryTests(TwoTraders):
         self.offer(symbol, 1, price)
         taken = self.take(symbol, 1)
         for _ in range(6):
-            self.maker.cancel_all_orders()
+            self.maker.cancel_all_orders_after(0)
         proxy = FaultyProxy(self.net.socket)
         self.addCleanup(proxy.stop)
         pages: list[dict[str, Any]] = []

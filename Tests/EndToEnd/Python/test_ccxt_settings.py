@@ -36,7 +36,7 @@ class CcxtNodeTests(Watchers):
     def destination(self, exchange: Any) -> FaultyProxy:
         for proxy in (self.live, self.test):
             proxy.transactions.clear()
-        exchange.cancel_all_orders()
+        exchange.cancel_all_orders_after(0)
         (proxy,) = (proxy for proxy in (self.live, self.test) if proxy.transactions)
         return proxy
 

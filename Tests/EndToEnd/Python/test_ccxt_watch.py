@@ -48,8 +48,8 @@ class CcxtWatchTests(Watchers):
     async def test_an_order_placed_just_after_the_first_watch_is_seen(self) -> None:
         symbol, price = self.contract("-2800-P")
         exchange = self.exchange()
-        params = {"clientOrderId": new_id(), "triggerPrice": price / 4}
-        place = [exchange.create_order(symbol, "limit", "sell", 1, price, params) for _ in range(3)]
+        params = {"clientOrderId": new_id(), "triggerPrice": price * 2}
+        place = [exchange.create_order(symbol, "market", "buy", 1, None, params) for _ in range(3)]
         async with asyncio.timeout(PATIENCE):
             first, second, *orders = await asyncio.gather(exchange.watch_orders(), exchange.watch_orders(), *place)
             self.assertEqual(first, second)

@@ -12,12 +12,14 @@ from typing import Protocol
 
 from ._actions import Action, Amend
 from ._errors import InvalidInput, NotSent, ReadError
+from ._exit_rule import objection_to_exits
 from ._limits import limit_of_maker, orders_in, volatility_orders_in
 from ._marks import MarketMemory, Read, is_combo
 from ._model import Document
 from ._names import Names
 from ._price_rule import Objection, PriceRule
 from ._rfq import FirmQuote
+from ._triggers import OneTriggersOther
 
 _MEMORY_SECONDS: int = 60
 # For a check that cannot read. It is longer, so that marks which a reading check has just accepted are still good.
@@ -59,9 +61,11 @@ class PriceGuard:
         Orders that only reduce a position pass without marks, because nobody must be kept in a position.
         """
         read = self._glance if self._rule.only_reduces(actions) else self._read
+        # A bracket's levels lie close to the price, so an old mark cannot pass them.
+        needs_fresh_marks = not sealed and any(isinstance(action, OneTriggersOther) for action in actions)
         try:
-            await self._read_marks(read, actions, self._start - _MEMORY_SECONDS, sealed)
-            if not self._rule.doubts(actions):
+            await self._read_marks(read, actions, self._start - (0 if needs_fresh_marks else _MEMORY_SECONDS), sealed)
+            if not self._rule.doubts(actions) and not objection_to_exits(actions, self._memory):
                 return
             await self._read_marks(read, actions, self._start, sealed)
             if not sealed:
@@ -70,7 +74,7 @@ class PriceGuard:
             if self._rule.only_reduces(actions):
                 return
             raise self._unreadable(error, actions) from None
-        self._refuse(self._rule.objection(actions, self._start), actions)
+        self._refuse(self._objection(actions, self._start), actions)
 
     async def check_quote(self, quote: FirmQuote) -> None:
         """It reads the list of all contracts, so that the node does not learn which are quoted."""
@@ -88,12 +92,15 @@ class PriceGuard:
 
     def check_from_memory(self, actions: Sequence[Action]) -> None:
         has_marks = self._rule.has_marks(actions, self._start - _OFFLINE_MEMORY_SECONDS)
-        objection = self._rule.objection(actions, self._start - _OFFLINE_BOOK_SECONDS) if has_marks else _UNREAD
+        objection = self._objection(actions, self._start - _OFFLINE_BOOK_SECONDS) if has_marks else _UNREAD
         self._refuse(objection, actions)
 
     def check_quote_from_memory(self, quote: FirmQuote) -> None:
         has_marks = all(self._memory.read_at(leg) >= self._start - _OFFLINE_MEMORY_SECONDS for leg in quote.legs)
         self._refuse(self._rule.objection_to(limit_of_maker(quote), math.inf) if has_marks else _UNREAD, ())
+
+    def _objection(self, actions: Sequence[Action], books_since: float) -> Objection | None:
+        return self._rule.objection(actions, books_since) or objection_to_exits(actions, self._memory)
 
     async def _read_marks(self, read: Read, actions: Sequence[Action], oldest: float, sealed: bool) -> None:
         """For a sealed request it reads all marks and the account, so that the reads say nothing about it (SEAL-2)."""

@@ -84,7 +84,7 @@ class PriceRule:
                 return coin_price
             if not prices._replace(mark=limit.level).is_slip(limit.price, limit.side):
                 return None
-            remark = f"{trade} {_text(limit.price)} is far from its trigger at {_text(limit.level)}"
+            remark = f"{trade} {decimal_text(limit.price)} is far from its trigger at {decimal_text(limit.level)}"
             return coin_price or Objection(remark)
         if not prices.is_far(limit.price, limit.side):
             return None
@@ -98,7 +98,7 @@ class PriceRule:
             if limit.is_reduce_only and is_shown and (is_named or not prices.is_slip(price, limit.side)):
                 return None
             worst = price
-        remark = f"{trade} {_text(worst)} is far from the mark of {_text(prices.mark)}"
+        remark = f"{trade} {decimal_text(worst)} is far from the mark of {decimal_text(prices.mark)}"
         return _coin_price(limit, prices.mark, listing) or Objection(remark)
 
     def _objection_to_combo(self, limit: Limit, subject: str) -> Objection | None:
@@ -107,7 +107,7 @@ class PriceRule:
         legs = listing.legs if listing else limit.legs
         if len(legs) < 2:
             return None
-        trade = f"{limit.side}ing {subject} at {_text(limit.price)}"
+        trade = f"{limit.side}ing {subject} at {decimal_text(limit.price)}"
         payoff = PayoffRange.of_legs({self._names.id(name): ratio for name, ratio in legs.items()})
         if payoff.excludes(limit.price, limit.side):
             remark = f"{trade} is outside the possible value of the listed legs, which is {payoff}"
@@ -115,7 +115,7 @@ class PriceRule:
         former, prices = limit.former_price, self._prices(limit)
         if former is None or prices is None or not _is_unturned_amendment(former, limit.price, limit.side, prices):
             return None
-        remark = f"{trade} would reverse or multiply the order's price of {_text(former)}"
+        remark = f"{trade} would reverse or multiply the order's price of {decimal_text(former)}"
         return Objection(remark, "give the price for the combo's listed legs, as the order shows it")
 
     def _amends_unknown_order(self, actions: Sequence[Action]) -> bool:
@@ -185,7 +185,9 @@ def _swapped_sides(action: Action) -> Objection | None:
             continue
         bid, ask = (to_units(side[0], DOLLARS, "price") for side in (quote.bid, quote.ask))
         if bid > ask and all(to_units(side[1], CONTRACTS, "quantity") > 0 for side in (quote.bid, quote.ask)):
-            remark = f"the bid for {canonical(quote.instrument)}, {_text(bid)}, is above its ask, {_text(ask)}"
+            remark = (
+                f"the bid for {canonical(quote.instrument)}, {decimal_text(bid)}, is above its ask, {decimal_text(ask)}"
+            )
             return Objection(remark, "swap them")
     return None
 
@@ -200,15 +202,15 @@ def _coin_price(limit: Limit, mark: int, listing: Listing | None) -> Objection |
         return None
     coin = name.partition("-")[0]
     remark = (
-        f"prices are in USD, not {coin}: {_text(price)} {coin} is about {_text(converted // 10_000 * 10_000)} USD, "
-        f"and {name} is marked at {_text(mark)}"
+        f"prices are in USD, not {coin}: {decimal_text(price)} {coin} is about "
+        f"{decimal_text(converted // 10_000 * 10_000)} USD, and {name} is marked at {decimal_text(mark)}"
     )
     return Objection(remark, "give the price in USD per contract")
 
 
-def _text(number: int, places: int = DOLLARS) -> str:
+def decimal_text(number: int, places: int = DOLLARS) -> str:
     return f"{from_units(number, places):f}".rstrip("0").rstrip(".")
 
 
 def _percent(volatility: int) -> str:
-    return _text(volatility // 1000, 1) + "%"
+    return decimal_text(volatility // 1000, 1) + "%"
