@@ -135,9 +135,9 @@ public struct TradeAction: Sendable {
     TradeAction("quote", ["quotes": .array(quotes.map(\.document))])
   }
 
-  /// A dead man's switch: all orders are cancelled if the account sends nothing for this long. 0 turns it off.
-  public static func lease(seconds: Int) -> TradeAction {
-    TradeAction("lease", ["span": .string(seconds == 0 ? "0" : "\(seconds)s")])
+  /// A dead man's switch: all orders are cancelled if the account sends nothing for this long. Nil turns it off.
+  public static func lease(seconds: Int?) -> TradeAction {
+    TradeAction("lease", seconds.map { ["span": .string("\($0)s")] } ?? ["off": .bool(true)])
   }
 
   private static func text(_ value: some CustomStringConvertible) -> JSONValue { .string(value.description) }

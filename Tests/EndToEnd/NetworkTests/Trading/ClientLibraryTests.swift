@@ -100,7 +100,7 @@ extension NetworkTests {
       #expect(rejected.rejection == "unknownOrder")
       #expect(try await node.receipt(of: rejected.transaction)?.rejection == "unknownOrder")
       #expect(try await bob.submit(actions, mode: .bestEffort).rejectedActions == [1: "unknownOrder"])
-      #expect(try await bob.submit([.cancelAll(), .lease(seconds: 0)]).orders.map(\.state) == [.cancelled])
+      #expect(try await bob.submit([.cancelAll(), .lease(seconds: nil)]).orders.map(\.state) == [.cancelled])
       #expect(try await node.receipt(of: bob.account) == nil)
     }
 
