@@ -6973,6 +6973,7 @@ components:
           description: "The price at which the remainder rests; null if nothing rests."
         filled:
           $ref: "#/components/schemas/Decimal"
+          description: "What this transaction has traded of the order. For one that a cancel has removed, what it had filled before."
         remaining:
           $ref: "#/components/schemas/Decimal"
         state:

@@ -295,7 +295,7 @@ extension ReceiptDocument {
           id: String($0.id), clientId: $0.clientID.map { String($0) },
           instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
           side: (requests.side(of: $0, fills: outcome.fills) ?? $0.side(among: restingSides))?.name,
-          price: $0.price.map(money), filled: lots($0.filled), remaining: lots($0.remaining),
+          price: $0.price.map(money), filled: lots($0.filled(by: outcome.fills)), remaining: lots($0.remaining),
           state: String(describing: $0.state), error: $0.error?.name, rule: $0.note.rule?.rawValue,
           deposit: $0.note.deposit.map(money))
       },
@@ -322,6 +322,12 @@ extension ReceiptDocument {
 extension OrderOutcome {
   /// If such an order was sealed, neither its receipt nor its transaction shows its side.
   public var restsUnfilled: Bool { state == .open && filled == 0 }
+
+  /// What a receipt shows as filled, given its `fills`. For an order that stays open, that is what this transaction has traded.
+  /// The stored figure is the order's earlier fills if it has kept its place in the queue, and leaves them out otherwise.
+  func filled(by fills: [FillOutcome]) -> Quantity {
+    state == .open && filled != 0 && !fills.contains { $0.order == id } ? 0 : filled
+  }
 
   func side(among restingSides: [OrderID: Side]) -> Side? { restsUnfilled ? restingSides[id] : nil }
 }

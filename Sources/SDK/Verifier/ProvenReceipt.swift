@@ -52,8 +52,14 @@ enum ProvenReceipt {
       transaction: outcome.hash, height: record.height, index: UInt32(truncatingIfNeeded: index),
       stateRoot: stateRoot, outcome: outcome)
     let signed: Transaction? = try transaction(in: inclusion, at: field, hash: outcome.hash)
+    let printedFills = (document["orders"]?.array ?? []).map { $0["filled"]?.string }
     var document = ReceiptDocument(receipt, of: signed, underlyings: record.underlyings)
     document.useWordsOfCodes()
+    for (place, order) in outcome.orders.enumerated() where printedFills.indices.contains(place) {
+      // Up to release 0.6.0, a receipt showed the stored figure also for an open order that it did not trade.
+      let stored = Decimal.format(order.filled, scale: Decimal.quantityScale)
+      if printedFills[place] == stored { document.orders[place].filled = stored }
+    }
     var members = JSONValue.members(of: document)
     members["proof"] = .object((certified.expected.object ?? [:]).merging([member: inclusion]) { $1 })
     return .object(members)

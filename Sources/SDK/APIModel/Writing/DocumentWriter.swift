@@ -63,7 +63,8 @@ public struct DocumentWriter: ~Copyable {
     json.number(UInt64(receipt.index))
     var requests: RequestedOrders = RequestedOrders(transaction)
     list("orders", outcome.orders) {
-      $0.append($1, side: requests.side(of: $1, fills: outcome.fills) ?? $1.side(among: restingSides))
+      let side = requests.side(of: $1, fills: outcome.fills) ?? $1.side(among: restingSides)
+      $0.append($1, side: side, filled: $1.filled(by: outcome.fills))
     }
     json.key("proof")
     json.literal("null")
@@ -97,7 +98,7 @@ public struct DocumentWriter: ~Copyable {
     json.close("}")
   }
 
-  private mutating func append(_ order: OrderOutcome, side: Side?) {
+  private mutating func append(_ order: OrderOutcome, side: Side?, filled: Quantity) {
     json.open("{")
     if let client = order.clientID {
       json.key("clientId")
@@ -107,7 +108,7 @@ public struct DocumentWriter: ~Copyable {
     json.key("error")
     json.string(order.error?.name)
     json.key("filled")
-    json.lots(order.filled)
+    json.lots(filled)
     json.key("id")
     json.identifier(order.id)
     json.key("instrument")

@@ -1,6 +1,7 @@
 """Decodes proven bytes into the values that the node's documents print."""
 
 import struct
+from dataclasses import replace
 from typing import get_args
 
 from ._actions import Side
@@ -70,6 +71,7 @@ def receipt(outcome: bytes, block: BlockRecord, document: Document) -> Receipt:
     duplicate_of = reader.take(32).hex() if reader.integer("B") else None
     orders = [_order_result(reader, names) for _ in reader.count()]
     fills = [_fill(reader, names) for _ in reader.count()]
+    orders = _as_shown(orders, fills, document)
     withdrawals = [reader.integer("Q") for _ in range(reader.integer("H"))]
     combos = [names.name(reader.integer("Q")) for _ in reader.count()]
     errors = [(reader.integer("H"), _code(reader)) for _ in reader.count()]
@@ -86,6 +88,21 @@ def receipt(outcome: bytes, block: BlockRecord, document: Document) -> Receipt:
         envelope=None if reader.is_at_end else _ENVELOPE_STATES[reader.integer("B")],
         document=document,
     )
+
+
+def _as_shown(orders: list[OrderResult], fills: list[Fill], document: Document) -> list[OrderResult]:
+    """An order that stays open shows only what this transaction has traded, although its earlier fills may be stored.
+
+    Up to release 0.6.0, a receipt showed the stored figure, which is as well proven.
+    """
+    traded = {fill.order for fill in fills}
+    shown_as_zero = {place for place, row in enumerate(document["orders"]) if not OrderResult.read(row).filled}
+    return [
+        replace(order, filled=from_units(0, CONTRACTS))
+        if order.state == "open" and order.id not in traded and place in shown_as_zero
+        else order
+        for place, order in enumerate(orders)
+    ]
 
 
 def _order_result(reader: Reader, names: Names) -> OrderResult:
