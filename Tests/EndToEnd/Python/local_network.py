@@ -62,7 +62,8 @@ class Devnet:
         self.folder = Path(tempfile.mkdtemp(prefix="novation-python-"))
         atexit.register(self.stop)
         where = ("--dir", self.folder / "d", "--detach", "--json", "--trading")
-        document = json.loads(self.command("devnet", "up", *where, "--clock-start", "2026-03-25T09:00:00Z", *options))
+        clock = () if "--clock-start" in options else ("--clock-start", "2026-03-25T09:00:00Z")
+        document = json.loads(self.command("devnet", "up", *where, *clock, *options))
         self.chain: str = document["chainId"]
         self.nodes: list[dict[str, Any]] = document["nodes"]
         self.urls: list[str] = [node["url"] for node in self.nodes]
