@@ -8,7 +8,7 @@ public import Primitives
 extension NodeAPI {
   /// The price of a market order of an account for an instrument or combo, measured from the best price that others offer: an
   /// order of its owner trades with none of the owner's own (rule 13). `protection`: the largest part of the best price by
-  /// which it may be worse, in 1e-6. Throws where there is nobody to trade with, or only far from the mark.
+  /// which it may be worse, in 1e-6. Throws where there is nobody to trade with, or only at an absurd price.
   public func marketPrice(
     _ side: Side, _ instrument: InstrumentID, for account: AccountID, protection: Int64, terms: NetworkTerms,
     timeout: Duration
@@ -157,8 +157,8 @@ public struct StopMarketLimits: Sendable {
   }
 }
 
-/// How much worse than the mark the best price may be for a market order. Its protection counts from that price, and so
-/// does not help against a lone absurd offer.
+/// Refuses a market order that would meet an absurd offer. `PriceGuard` lets a reduce-only order take such an offer if its limit
+/// names that very price, but the sender of a market order has not seen it.
 private enum MarkDistance {
   /// `instruments` has the legs of a combo. A book without a mark takes no orders anyway.
   static func check(_ best: Price, for side: Side, in book: JSONValue, instruments: [JSONValue]) throws(CommandFailure)
@@ -167,11 +167,11 @@ private enum MarkDistance {
       let contract = instruments.first { $0["name"] == leg["instrument"] } ?? .null
       return (leg["ratio"]?.integer ?? 0, MarkedPrices(contract: contract))
     }
-    guard let prices = MarkedPrices(legs: legs ?? [(1, MarkedPrices(contract: book))]), prices.isFar(best, for: side)
+    guard let prices = MarkedPrices(legs: legs ?? [(1, MarkedPrices(contract: book))]), prices.isSlip(best, for: side)
     else { return }
     throw CommandFailure(
       .failed,
       "the best \(side == .buy ? "ask" : "bid"), \(best.usdText), is far from the mark of \(prices.mark.usdText)",
-      hint: "to trade there, give --price with --time-in-force ioc")
+      hint: "to trade there, give --price with --time-in-force ioc, and --reduce-only or --allow-far-price")
   }
 }

@@ -4,29 +4,23 @@ public import Platform
 import Primitives
 
 public enum MisleadingValues {
-  /// Whether the action is an amendment with a quantity of 0, which keeps the whole order.
-  public static func amendsToZero(_ action: JSONValue) -> Bool {
-    TypedName.match(action["type"]?.string ?? "", in: ["amend"]) != nil && lots(action["quantity"]) == 0
-  }
-
-  /// One sentence for each in a document that `ActionDocument` has read.
-  public static func warnings(in document: JSONValue) -> [String] {
-    (document["actions"]?.array ?? []).enumerated().flatMap { index, action in
-      warnings(of: action).map { "actions[\(index)].\($0)" }
+  /// Throws for the first in a document that `ActionDocument` has read. Each can be written in a way that says what it does.
+  public static func refuse(in document: JSONValue) throws(CommandFailure) {
+    for (index, action) in (document["actions"]?.array ?? []).enumerated() {
+      if let remark = remarks(on: action).first { throw CommandFailure(.failed, "actions[\(index)].\(remark)") }
     }
   }
 
-  private static func warnings(of action: JSONValue) -> [String] {
+  private static func remarks(on action: JSONValue) -> [String] {
     var found: [String] = []
-    if amendsToZero(action) { found.append("quantity: 0 keeps the whole order; omit it for that, or cancel the order") }
-    if lots(action["display"]) == 0 { found.append("display: 0 shows the whole order") }
-    if let limit = action["orderNotional"]?.decimalText, (try? TypedDecimal.money(limit)) == 0 {
-      found.append("orderNotional: 0 sets no limit")
+    if TypedName.match(action["type"]?.string ?? "", in: ["amend"]) != nil, lots(action["quantity"]) == 0 {
+      found.append("quantity: must be above zero; omit it to keep the quantity, or cancel the order")
     }
+    if lots(action["display"]) == 0 { found.append("display: must be above zero; omit it to show the whole order") }
     for (index, quote) in (action["quotes"]?.array ?? []).enumerated() {
       for side in ["bid", "ask"] where quote["\(side)Price"]?.decimalText == nil {
         guard let quantity = lots(quote["\(side)Quantity"]), quantity != 0 else { continue }
-        found.append("quotes[\(index)].\(side)Quantity: without \(side)Price, the \(side) is withdrawn")
+        found.append("quotes[\(index)].\(side)Quantity: needs \(side)Price; omit both to withdraw the \(side)")
       }
     }
     return found

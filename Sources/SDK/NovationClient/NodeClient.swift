@@ -6,8 +6,7 @@ import Primitives
 /// A connection to one node.
 ///
 ///     let node = try await NodeClient(.url("https://node.example.org"), chainID: chainID)
-///     var trader = try Trader(node, key: TradingKey(file: "bot.key"))
-///     trader.isStrict = true
+///     let trader = try Trader(node, key: TradingKey(file: "bot.key"))
 ///     try await trader.submit([.place(.buy, "0.5", of: "BTC-27MAR26", at: 95_000)])
 ///
 /// Any number of tasks can share it. Its sockets close when the last copy is released. Reads reflect every transaction that
@@ -58,7 +57,7 @@ public struct NodeClient: Sendable {
     } catch {
       throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.message)
     }
-    prices = PriceGuard(api: api, terms: terms, override: "set the trader's allowsFarPrices")
+    prices = PriceGuard(api: api, terms: terms, timeout: timeout, override: "set the trader's allowsFarPrices")
   }
 
   /// The network's chain id, in hexadecimal.

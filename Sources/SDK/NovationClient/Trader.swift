@@ -17,12 +17,10 @@ public struct Trader: Sendable {
   private static let lifetime: Int64 = 30 * Duration64.second
   private static let notedOrdersMax: Int = 64
 
-  /// Whether `submit` and `submitSealed` throw `invalid` for a price that looks mistyped. Otherwise they warn, and send it.
-  public var isStrict: Bool = false
-  /// Whether to sign, without a check, a price that is far from the mark or looks as if it were in coin.
+  /// Whether what looks like a mistake throws `invalid`. False skips those checks.
+  public var isStrict: Bool = true
+  /// Whether to sign a price that is far from the mark.
   public var allowsFarPrices: Bool = false
-  /// Hears of a value that is sent although it may be a typing error. By default it writes to standard error.
-  public var onWarning: @Sendable (String) -> Void = { Terminal.error.line("warning: " + $0) }
 
   private let node: NodeClient
   private let key: TradingKey
@@ -41,21 +39,28 @@ public struct Trader: Sendable {
   /// The account's address, which has a checksum. It is accepted wherever an id is.
   public var address: String { accountID.address }
 
-  /// Compares the prices with the marks, and throws `invalid` for one that looks mistyped, whatever `isStrict` says. Call it
+  /// Compares the prices with the marks, and throws `invalid` for one that looks mistyped. Call it
   /// before `sign`, which can read neither marks nor the key to which a withdrawal's destination is encrypted.
   public func check(_ actions: [TradeAction]) async throws(NovationError) {
     try await readCustodian(for: actions)
-    try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false, refuses: true)
+    try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false)
   }
 
-  /// Signs a transaction that expires in 30 seconds. Nothing is sent or read, so prices are not compared with marks.
+  /// Signs a transaction that expires in 30 seconds. Nothing is sent or read, so a price needs a mark that `check` or
+  /// `submit` has read in the last two minutes.
   ///
   /// For three minutes, at most one of the account's transactions with the same `clientID` executes. A repetition with the
   /// same actions gets the receipt of the first.
   public func sign(_ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil)
     throws(NovationError) -> SignedTransaction
   {
-    try sign(try parse(actions, mode, clientID: clientID), clientID: clientID)
+    let parsed = try parse(actions, mode, clientID: clientID)
+    do throws(CommandFailure) {
+      try prices?.checkFromMemory(parsed.actions, of: accountID, clientID: clientID, advice: "call `check` first")
+    } catch {
+      throw .invalid(error.description)
+    }
+    return try sign(parsed, clientID: clientID)
   }
 
   /// Checks the prices, signs the actions and sends them as `NodeClient.send` does. A repetition of a `clientID` is not
@@ -67,7 +72,7 @@ public struct Trader: Sendable {
     try await readCustodian(for: actions)
     let parsed = try parse(actions, mode, clientID: clientID)
     try await checkDeposits(actions)
-    try await checkPrices(parsed.actions, clientID: clientID, isSealed: false, refuses: isStrict)
+    try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
     return noting(receipt, of: parsed.actions)
   }
@@ -86,7 +91,7 @@ public struct Trader: Sendable {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
     let parsed: ActionDocument = try parse(actions, mode)
-    try await checkPrices(parsed.actions, clientID: clientID, isSealed: true, refuses: isStrict)
+    try await checkPrices(parsed.actions, clientID: clientID, isSealed: true)
     let request: SealedRequest
     do throws(CommandFailure) {
       request = try SealedRequest(parsed.actions, account: accountID, mode: parsed.mode, clientID: clientID)
@@ -115,16 +120,14 @@ public struct Trader: Sendable {
       ).bytes)
   }
 
-  private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool, refuses: Bool)
-    async throws(NovationError)
-  {
-    guard !allowsFarPrices else { return }
+  /// Nil if prices are not to be checked.
+  private var prices: PriceGuard? { isStrict && !allowsFarPrices ? node.prices : nil }
+
+  private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool) async throws(NovationError) {
     do throws(CommandFailure) {
-      let warnings = try await node.prices.check(
-        actions, of: accountID, clientID: clientID, isSealed: isSealed, isStrict: refuses)
-      warnings.forEach(onWarning)
+      try await prices?.check(actions, of: accountID, clientID: clientID, isSealed: isSealed)
     } catch {
-      throw .invalid(error.message + (error.hint.map { "; " + $0 } ?? ""))
+      throw error.code == .unreachable ? .unreachable(error.description) : .invalid(error.description)
     }
   }
 
@@ -155,10 +158,6 @@ public struct Trader: Sendable {
   private func parse(_ actions: [TradeAction], _ mode: Mode, clientID: UInt64? = nil) throws(NovationError)
     -> ActionDocument
   {
-    if let place = actions.firstIndex(where: { MisleadingValues.amendsToZero($0.document) }) {
-      throw .invalid(
-        "actions[\(place)].quantity: must be above zero; omit it to keep the quantity, or cancel the order")
-    }
     let document: JSONValue = [
       "mode": .string(mode.rawValue), "actions": .array(actions.map(\.document)),
       "clientId": clientID.map { .string(String($0)) } ?? .null,
@@ -166,7 +165,7 @@ public struct Trader: Sendable {
     let cipher = node.custodian.key.map { DestinationCipher(custodian: $0, signer: key.key) }
     do throws(CommandFailure) {
       let parsed = try ActionDocument(document, terms: node.terms, cipher: cipher)
-      MisleadingValues.warnings(in: document).forEach(onWarning)
+      try MisleadingValues.refuse(in: document)
       return parsed
     } catch {
       throw .invalid(error.description)

@@ -61,9 +61,8 @@ package struct SubmitOptions: ParsableArguments {
         Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
     }
     let principal = account ?? AccountID(key.publicKey)
-    try await farPrice.check(at: socket.api, terms: terms) {
-      try await $0.check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true, isStrict: isStrict)
-    }
+    try await farPrice.priceGuard(strictness, at: socket.api, terms: terms, timeout: timeout.timeout.duration)?
+      .check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true)
     if let seal, seal.sealed {
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)

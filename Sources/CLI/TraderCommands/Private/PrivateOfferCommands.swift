@@ -32,6 +32,7 @@ extension PrivateCommand {
     @Option(help: "USD that the batch also pays out to the client.") var withdraw: MoneyArgument?
     @Option(help: "Build on this signed state instead of the last, which cancels the later ones.") var after: UInt64?
     @Flag(help: "Make the offer even if the seat would be short of margin at the last sheet.") var allowShort = false
+    @OptionGroup var prices: OfferPriceCheck
     @OptionGroup var validity: ValidityOption
     @OptionGroup var output: OfferOutput
     @OptionGroup var key: KeyOption
@@ -52,11 +53,11 @@ extension PrivateCommand {
       let legs: [PrivateTrade.Leg] = try zip(leg, price).map {
         PrivateTrade.Leg(instrument: try node.terms.instrument($0.name), quantity: $0.lots, price: $1.value)
       }
+      try await prices.check(legs, for: .member, on: node)
       let offer: Offer = try node.member(of: book.number).offer(
         PrivateTrade(legs: legs, withdrawal: withdraw?.value ?? 0), seat: try state.activeSeat(of: owner).number,
         key: opened, state: state, validFor: validity.span, after: after, allowShort: allowShort)
       let view: OfferView = OfferView(offer: offer, terms: node.terms, instruments: await node.instruments())
-      view.warnings.forEach(Terminal.warn)
       output.show(view, options)
       try output.write(view, options, next: "the client signs it with `novation private sign`")
     }
@@ -75,6 +76,7 @@ extension PrivateCommand {
     @Argument(help: "The offer, or - for standard input.", completion: .file()) var file: String
     @Flag(help: "Sign without asking.") var yes = false
     @Flag(help: "Accept an offer that cancels trades which you signed and no batch has committed.") var replace = false
+    @OptionGroup var prices: OfferPriceCheck
     @OptionGroup var output: OfferOutput
     @OptionGroup var key: KeyOption
     @OptionGroup var options: PrivateNodeOptions
@@ -93,7 +95,7 @@ extension PrivateCommand {
         let note: String = "state \(offer.sequence) is committed already, and the wallet has its openings"
         return options.print(view.summary.merging(["committed": true]) { $1 }, note + "\n")
       }
-      view.warnings.forEach(Terminal.warn)
+      try await prices.check(offer.trade.legs, for: .client, on: node)
       if case .replaces(let count) = effect { Terminal.warn("this cancels \(count) of your signed states") }
       output.show(view, options, always: !yes)
       if !yes { try Self.confirm() }

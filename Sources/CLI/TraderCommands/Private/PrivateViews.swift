@@ -21,13 +21,6 @@ struct OfferView {
     return (offer.document(terms: terms).object ?? [:]).filter { !hidden.contains($0.key) }
   }
 
-  /// Of prices that look as if they were in coin.
-  var warnings: [String] {
-    offer.trade.legs.compactMap { leg in
-      instruments[terms.name(of: leg.instrument)].flatMap { CoinPriceCheck.remark(on: leg.price, $0) }
-    }
-  }
-
   func screen(_ style: Style) -> String {
     var facts: Facts = Facts()
     facts.add("seat", .init("\(offer.seat) in book \(offer.book)"))

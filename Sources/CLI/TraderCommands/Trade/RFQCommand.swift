@@ -73,8 +73,8 @@ struct RFQCommand: AsyncParsableCommand {
           expiry: time.saturatingAdding(TimeSpan.parse(valid) ?? 0))
       }
       let draft = unsignedQuote(at: Clock.wall)
-      let isStrict = strictness.isStrict
-      try await farPrice.check(at: socket.api, terms: terms) { try await $0.check(draft, isStrict: isStrict) }
+      try await farPrice.priceGuard(strictness, at: socket.api, terms: terms, timeout: timeout.timeout.duration)?
+        .check([PriceLimit(binding: draft.side, legs: draft.legs, at: draft.price)])
       // The check may have waited for the node, which must not shorten the quote's life.
       let now = Clock.wall
       var quote = unsignedQuote(at: now)

@@ -83,7 +83,7 @@ struct SubmitCommand: AsyncParsableCommand {
       of: account ?? AccountID(opened.publicKey), at: options.api(isSealed: seal.sealed), terms: terms,
       isSealed: seal.sealed, timeout: options.timeout.timeout.duration)
     try await options.depositGuard?.check(document["actions"]?.array ?? [])
-    for warning in MisleadingValues.warnings(in: document) { Terminal.warn(warning) }
+    try MisleadingValues.refuse(in: document)
     try await options.report(
       try await options.submit(
         actions.actions, key: opened,

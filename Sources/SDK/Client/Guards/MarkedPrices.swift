@@ -7,10 +7,13 @@ public import Primitives
 struct MarkedPrices: Sendable {
   /// A price this many times the mark, or this small a part of it, has probably gained or lost a digit.
   private static let slipFactor: Int128 = 5
+  /// Such a price counts as far at this part of the usual tolerance, so that cheap options and spreads are guarded too.
+  private static let slipToleranceDivisor: Int128 = 10
 
   var mark: Price
   /// How much worse than the mark a price can be before it counts as far.
   private let tolerance: Int128
+  private let slipTolerance: Int128
 
   /// From a node's document of a contract; nil while it has no mark. The tolerance is half the mark, but from 0.2 % to 5 %
   /// of the index, and at least two ticks.
@@ -20,35 +23,41 @@ struct MarkedPrices: Sendable {
     let tick = Int128(contract.price("tick") ?? 0)
     self.mark = mark
     tolerance = max(min(max(Int128(mark) / 2, index / 500), index / 20), 2 * tick)
+    slipTolerance = max(tolerance / Self.slipToleranceDivisor, 2 * tick)
   }
 
   /// The marks and the tolerances of the legs add up. Nil unless every leg has a mark.
   init?(legs: [(ratio: Int64, prices: MarkedPrices?)]) {
     var mark: Int128 = 0
     var tolerance: Int128 = 0
+    var slipTolerance: Int128 = 0
     for leg in legs {
       guard let prices = leg.prices else { return nil }
       let ratio = Int128(Int16(clamping: leg.ratio))
       mark += ratio * Int128(prices.mark)
       tolerance += abs(ratio) * prices.tolerance
+      slipTolerance += abs(ratio) * prices.slipTolerance
     }
     self.mark = Price(clamping: mark)
     self.tolerance = tolerance
+    self.slipTolerance = slipTolerance
   }
 
   /// Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing.
   func isFar(_ price: Price, for side: Side) -> Bool {
-    (Int128(price) - Int128(mark)) * Int128(side.sign) > tolerance
+    loss(at: price, for: side) > tolerance || isSlip(price, for: side)
   }
 
-  /// Whether a far price is also off by a factor of five or has the wrong sign.
+  /// Whether a price is so far that it is off by a factor of five or has the wrong sign.
   func isSlip(_ price: Price, for side: Side) -> Bool {
-    guard isFar(price, for: side) else { return false }
+    guard loss(at: price, for: side) > slipTolerance else { return false }
     // To buy a combo with a negative mark is to sell its opposite.
     let size = Int128(price) * (mark < 0 ? -1 : 1)
     let markSize = abs(Int128(mark))
     return (side == .buy) == (mark >= 0) ? size >= Self.slipFactor * markSize : size * Self.slipFactor <= markSize
   }
+
+  private func loss(at price: Price, for side: Side) -> Int128 { (Int128(price) - Int128(mark)) * Int128(side.sign) }
 }
 
 /// Other venues quote options in the underlying coin. Typed here, such a price offers an option for a few cents.

@@ -10,9 +10,7 @@ struct MarkedVolatilities: Sendable {
     let time: Timestamp
   }
 
-  private static let slipFactor: Int64 = 3
-  /// From 500 % a volatility can only be typed with a percent sign, which shows that it is meant.
-  private static let explicitFrom: Int64 = 5_000_000
+  private static let farFactor: Int64 = 2
 
   let readAt: ContinuousClock.Instant = .now
   /// In 1e-6.
@@ -33,20 +31,18 @@ struct MarkedVolatilities: Sendable {
     }
   }
 
-  /// Nil unless the order buys at over three times the highest volatility, or sells below a third of the lowest.
-  func finding(_ wanted: VolatilityOrder, named name: String) -> (remark: String, isRefused: Bool)? {
+  /// Nil unless the order buys at over twice the highest volatility, or sells below half the lowest.
+  func remark(on wanted: VolatilityOrder, named name: String) -> String? {
     let order = wanted.order
     let expiry = Expiry(underlying: String(name.prefix { $0 != "-" }), time: order.instrument.expiry)
     guard let range = ranges[expiry] else { return nil }
-    let isSlip =
+    let isFar =
       order.side == .buy
-      ? wanted.volatility / Self.slipFactor > range.upperBound : wanted.volatility < range.lowerBound / Self.slipFactor
-    guard isSlip else { return nil }
-    let remark =
+      ? wanted.volatility / Self.farFactor > range.upperBound : wanted.volatility < range.lowerBound / Self.farFactor
+    guard isFar else { return nil }
+    return
       "\(order.side == .buy ? "buying" : "selling") \(name) at a volatility of \(Self.percent(wanted.volatility)) is far "
       + "from the marks of its expiry, \(Self.percent(range.lowerBound)) to \(Self.percent(range.upperBound))"
-    let canRest = ![.ioc, .fok, .auctionOnly].contains(order.timeInForce)
-    return (remark, canRest && !order.reduceOnly && wanted.volatility < Self.explicitFrom)
   }
 
   private static func percent(_ volatility: Int64) -> String {

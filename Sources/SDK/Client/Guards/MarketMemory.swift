@@ -5,6 +5,11 @@ import Platform
 import Primitives
 
 struct MarketMemory: Sendable {
+  struct Level: Sendable {
+    let price: Price
+    let quantity: Quantity
+  }
+
   /// What is kept of a contract's or a combo's document.
   struct Listing: Sendable {
     let prices: MarkedPrices?
@@ -14,6 +19,7 @@ struct MarketMemory: Sendable {
     let bestAsk: Price?
     /// Empty for a contract.
     let legs: [(name: String, ratio: Int64)]
+    fileprivate var book: JSONValue?
 
     init(_ document: JSONValue) {
       prices = MarkedPrices(contract: document)
@@ -26,6 +32,14 @@ struct MarketMemory: Sendable {
 
     /// The best price that an order of this side can have.
     func best(for side: Side) -> Price? { side == .buy ? bestAsk : bestBid }
+
+    /// What an order of this side can trade with, best first. Nil unless the book has been read.
+    func levels(for side: Side) -> [Level]? {
+      book?[side == .buy ? "asks" : "bids"]?.array?.compactMap { level in
+        let quantity = level["quantity"]?.string.flatMap { Decimal.parse($0, scale: Decimal.quantityScale) }
+        return level.price("price").map { Level(price: $0, quantity: quantity ?? 0) }
+      }
+    }
   }
 
   struct OpenOrder: Sendable {
@@ -34,6 +48,7 @@ struct MarketMemory: Sendable {
     let price: Price
     let remaining: Quantity
     let isReduceOnly: Bool
+    let seenAt: ContinuousClock.Instant = .now
   }
 
   /// One of the node's two lists. A read that fails leaves it as it is.
@@ -46,17 +61,16 @@ struct MarketMemory: Sendable {
       (name.flatMap { rows[$0]?.readAt } ?? wholeReadAt).map { $0 >= oldest } ?? false
     }
 
-    func has(_ name: String) -> Bool { rows[name] != nil }
-
     func listing(_ name: String) -> Listing? { rows[name]?.listing }
 
     mutating func note(_ document: JSONValue?, of name: String) { rows[name] = (document.map(Listing.init), .now) }
 
-    /// Replaces everything, which also forgets expired contracts. Those of `wanted` that it lacks are not listed.
-    mutating func noteAll(_ documents: [JSONValue], wanted: Set<String>) {
+    mutating func note(book: JSONValue, of name: String) { rows[name]?.listing?.book = book }
+
+    /// Replaces everything, which also forgets expired contracts.
+    mutating func noteAll(_ documents: [JSONValue]) {
       wholeReadAt = .now
       rows = [:]
-      for name in wanted { note(nil, of: name) }
       for document in documents { note(document, of: document["name"]?.string ?? "") }
     }
   }
@@ -66,23 +80,46 @@ struct MarketMemory: Sendable {
     let reference: OrderReference
   }
 
+  /// How many levels of a book are read on each side.
+  static let levelsMax: Int = 100
   /// Nothing reports the end of an order to this type, so it starts again when it is full.
   private static let ordersMax: Int = 50_000
 
   var contracts: List = List()
   var combos: List = List()
   var volatilities: MarkedVolatilities?
-  var failures: FailedReads = FailedReads()
   var clientIDs: SignedClientIDs = SignedClientIDs()
   private var orders: [OrderKey: OpenOrder] = [:]
+  private var ordersReadAt: [AccountID: ContinuousClock.Instant] = [:]
+
+  func hasVolatilities(since oldest: ContinuousClock.Instant) -> Bool {
+    volatilities.map { $0.readAt >= oldest } ?? false
+  }
+
+  /// Whether the whole list of the account's orders is that recent.
+  func hasOrders(of account: AccountID, since oldest: ContinuousClock.Instant) -> Bool {
+    ordersReadAt[account].map { $0 >= oldest } ?? false
+  }
+
+  func hasOrder(_ reference: OrderReference, of account: AccountID, since oldest: ContinuousClock.Instant) -> Bool {
+    order(reference, of: account).map { $0.seenAt >= oldest } ?? false
+  }
 
   func order(_ reference: OrderReference, of account: AccountID) -> OpenOrder? {
     orders[OrderKey(account: account, reference: reference)]
   }
 
+  mutating func noteAllOrders(_ documents: [JSONValue], of account: AccountID) {
+    noteOrders(documents, of: account, mayBeReduceOnly: false)
+    ordersReadAt[account] = .now
+  }
+
   /// Takes the `orders` of a receipt or of an account. A receipt gives no flags, so its sender says what they may be.
   mutating func noteOrders(_ documents: [JSONValue], of account: AccountID, mayBeReduceOnly: Bool) {
-    if orders.count > Self.ordersMax { orders = [:] }
+    if orders.count > Self.ordersMax {
+      orders = [:]
+      ordersReadAt = [:]
+    }
     for document in documents {
       guard let instrument = document["instrument"]?.string, let price = document.price("price"),
         let id = document["id"]?.scalarText.flatMap({ UInt64($0) }),

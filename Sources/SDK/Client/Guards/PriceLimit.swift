@@ -1,20 +1,18 @@
-// The prices in an action, each with what decides how much a typing error in it can cost.
+// A price that somebody is about to sign, with what decides how much a typing error in it can cost.
 
-import ClearingModel
-import Primitives
+public import ClearingModel
+public import Primitives
 
-struct PriceLimit {
+public struct PriceLimit: Sendable {
   enum Use: Equatable {
-    /// It trades at the prices of others, or not at all.
-    case immediate
-    /// It first takes up to this quantity from the book, and then waits there for anybody to take it.
-    case resting(taking: Quantity)
-    /// It trades at an auction's price, so an extreme limit is a market order.
-    case auction
-    /// It becomes an order later. `level` is the mark at that time, if that is known.
-    case triggered(level: Price?, canRest: Bool)
-    /// A firm quote, which binds its maker at exactly this price.
-    case firm
+    /// It takes up to this quantity from the book, and the rest is cancelled.
+    case immediate(Quantity)
+    /// It takes up to this quantity from the book, and then waits there for anybody to take it.
+    case resting(Quantity)
+    /// It becomes an order later. `level` is about the contract's mark at that time, if that is known.
+    case triggered(level: Price?)
+    /// It binds its signer at exactly this price, as a firm quote does.
+    case binding
   }
 
   /// One leg with the ratio 1, except in a firm quote. That leg can be a combo.
@@ -27,9 +25,14 @@ struct PriceLimit {
   /// The contract or combo, unless there are several legs.
   var instrument: InstrumentID? { legs.count == 1 ? legs.first?.instrument : nil }
 
-  /// Whether somebody else can take it at this very price.
-  var canBeTaken: Bool {
-    if case .triggered(_, let canRest) = use { canRest } else { use != .immediate }
+  /// How much it takes from the book, if the book's prices can excuse a far limit. They cannot for an order that may both rest
+  /// and open a position: a far limit there is as likely a swapped side as a way to trade at once.
+  var excusableQuantity: Quantity? {
+    switch use {
+    case .immediate(let quantity): quantity
+    case .resting(let quantity) where isReduceOnly && quantity > 0: quantity
+    default: nil
+    }
   }
 
   init(_ instrument: InstrumentID, _ side: Side, _ price: Price, _ use: Use, isReduceOnly: Bool = false) {
@@ -40,45 +43,12 @@ struct PriceLimit {
     self.isReduceOnly = isReduceOnly
   }
 
-  init(_ quote: FirmQuote, isTaken: Bool) {
-    legs = quote.legs
-    side = isTaken ? quote.side.opposite : quote.side
-    price = quote.price
-    use = isTaken ? .immediate : .firm
+  /// A trade outside the books, in which the signer has this side.
+  public init(binding side: Side, legs: [ComboLeg], at price: Price) {
+    self.legs = legs
+    self.side = side
+    self.price = price
+    use = .binding
     isReduceOnly = false
-  }
-
-  /// An amendment has none here, because it does not name its instrument or its side.
-  static func all(in action: Action) -> [PriceLimit] {
-    switch action {
-    case .place(let order): [limit(of: order)]
-    case .trigger(let trigger): [limit(of: trigger)]
-    case .linked(let linked): (linked.order.map { [limit(of: $0)] } ?? []) + linked.triggers.map { limit(of: $0) }
-    case .quote(let quotes): quotes.flatMap(limits)
-    case .negotiate(let uses): uses.map { PriceLimit($0.quote, isTaken: true) }
-    default: []
-    }
-  }
-
-  private static func limit(of order: PlaceOrder) -> PriceLimit {
-    let use: Use =
-      switch order.timeInForce {
-      case .ioc, .fok: .immediate
-      case .auctionOnly: .auction
-      default: .resting(taking: order.postOnly ? 0 : order.quantity)
-      }
-    return PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
-  }
-
-  private static func limit(of trigger: TriggerOrder) -> PriceLimit {
-    let order = trigger.order
-    let use = Use.triggered(level: trigger.source == .mark ? trigger.level : nil, canRest: limit(of: order).canBeTaken)
-    return PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
-  }
-
-  private static func limits(of quote: Quote) -> [PriceLimit] {
-    let bid = PriceLimit(quote.instrument, .buy, quote.bidPrice, .resting(taking: 0))
-    let ask = PriceLimit(quote.instrument, .sell, quote.askPrice, .resting(taking: 0))
-    return (quote.bidQuantity > 0 ? [bid] : []) + (quote.askQuantity > 0 ? [ask] : [])
   }
 }

@@ -16,8 +16,7 @@ extension NetworkTests {
       func print(_ first: Any, _ second: Any) { printed.append("\(first)") }
 
       let node = try await NodeClient(.url(url), chainID: chainID)
-      var trader = try Trader(node, key: TradingKey(file: keyFile))
-      trader.isStrict = true
+      let trader = try Trader(node, key: TradingKey(file: keyFile))
       let receipt = try await trader.submit([
         .lease(seconds: 300),
         .quote([Quote("BTC-27MAR26-100000-C", bid: (1500, 2), ask: (2500, "1.5"))]),

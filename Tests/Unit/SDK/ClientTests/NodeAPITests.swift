@@ -255,16 +255,21 @@ import Wire
     #expect(try refusal(start + #""scope":["trade"],"until":1,"underlyings":["X"]}"#)?.contains("X") == true)
   }
 
-  @Test func misleadingValuesAreNamed() throws {
-    let text = """
-      {"actions":[{"type":"amend","order":1,"price":"2"}, {"type":"Amend","order":1,"price":"2","quantity":0.0},
-        {"type":"place","instrument":"BTC-27MAR26","side":"buy","quantity":"1","price":"2","display":"0"},
-        {"type":"quote","quotes":[{"instrument":"BTC-27MAR26","bidQuantity":"1","askQuantity":"0"}]}]}
-      """
-    #expect(try actions(text).actions[0] == .amend(AmendOrder(order: .order(1), quantity: 0, price: 2_000_000)))
-    let warnings = MisleadingValues.warnings(in: try #require(JSONText.parse(JSONValue.self, Array(text.utf8))))
-    let places = warnings.map { String($0.prefix { $0 != ":" }) }
-    #expect(places == ["actions[1].quantity", "actions[2].display", "actions[3].quotes[0].bidQuantity"])
+  @Test func misleadingValuesAreRefused() throws {
+    func refusedPlace(_ action: String) throws -> String? {
+      let document = try #require(JSONText.parse(JSONValue.self, Array(#"{"actions":[\#(action)]}"#.utf8)))
+      do throws(CommandFailure) {
+        try MisleadingValues.refuse(in: document)
+        return nil
+      } catch {
+        return String(error.message.prefix { $0 != ":" })
+      }
+    }
+    #expect(try refusedPlace(#"{"type":"amend","order":1,"price":"2"}"#) == nil)
+    #expect(try refusedPlace(#"{"type":"Amend","order":1,"price":"2","quantity":0.0}"#) == "actions[0].quantity")
+    #expect(try refusedPlace(#"{"type":"place","quantity":"1","display":"0"}"#) == "actions[0].display")
+    let quote = #"{"type":"quote","quotes":[{"bidQuantity":"1","askQuantity":"0"}]}"#
+    #expect(try refusedPlace(quote) == "actions[0].quotes[0].bidQuantity")
   }
 
   @Test func onlyTheWordOffDisarmsAProtectionOrALease() throws {

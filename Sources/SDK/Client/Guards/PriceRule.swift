@@ -1,0 +1,144 @@
+// Decides which prices are refused, from what a client remembers of the market. It reads nothing.
+//
+// A price that is far from the mark is refused. The book can excuse two kinds of order. One that cannot rest counts at the worst
+// price that it would get. A reduce-only order may also trade far from the mark at a price that the book shows, so that a
+// trader can get out in a crash.
+
+import APIModel
+import ClearingModel
+import Platform
+import Primitives
+
+struct PriceRule {
+  struct Objection {
+    let remark: String
+    var advice: String = "check the side and the price, which is in USD per contract"
+  }
+
+  private let known: MarketMemory
+  private let underlyings: [UnderlyingTerms]
+
+  init(_ known: MarketMemory, underlyings: [UnderlyingTerms]) {
+    self.known = known
+    self.underlyings = underlyings
+  }
+
+  /// Those of the request, and of its amendments whose orders are known.
+  func limits(in request: PricedRequest) -> [PriceLimit] {
+    request.limits + request.amendments.compactMap { limit(of: $0, by: request.account) }
+  }
+
+  func onlyReduces(_ request: PricedRequest) -> Bool {
+    request.limits.allSatisfy(\.isReduceOnly) && request.volatilityOrders.isEmpty
+      && request.amendments.allSatisfy { known.order($0.order, of: request.account)?.isReduceOnly == true }
+  }
+
+  /// Whether everything that the request is compared with has been read since then.
+  func hasMarks(for request: PricedRequest, since oldest: ContinuousClock.Instant) -> Bool {
+    let hasOrders = request.amendments.allSatisfy { known.order($0.order, of: request.account) != nil }
+    let hasVolatilities = request.volatilityOrders.isEmpty || known.hasVolatilities(since: oldest)
+    return (hasOrders || known.hasOrders(of: request.account, since: oldest)) && hasVolatilities
+      && limits(in: request).flatMap(\.legs).allSatisfy { leg in
+        guard leg.instrument.isCombo else { return known.contracts.knows(name(leg.instrument), since: oldest) }
+        let contracts = listing(leg.instrument)?.legs ?? []
+        return known.combos.knows(name(leg.instrument), since: oldest)
+          && contracts.allSatisfy { known.contracts.knows($0.name, since: oldest) }
+      }
+  }
+
+  /// Whether the remembered marks are not enough to pass it.
+  func doubts(_ request: PricedRequest) -> Bool {
+    objection(to: request, booksSince: nil) != nil || limits(in: request).contains { prices(of: $0) == nil }
+      || request.amendments.contains { known.order($0.order, of: request.account) == nil }
+  }
+
+  /// Only books and best prices that have been read since `booksSince` can excuse a price.
+  func objection(to request: PricedRequest, booksSince: ContinuousClock.Instant?) -> Objection? {
+    request.quotes.compactMap(swappedSides).first ?? request.volatilityOrders.compactMap(farVolatility).first
+      ?? limits(in: request).compactMap { objection(to: $0, booksSince: booksSince) }.first
+  }
+
+  func objection(to limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> Objection? {
+    let subject = limit.instrument.map(name) ?? "these legs"
+    guard var prices = prices(of: limit) else {
+      // The network takes no order without a mark. What is signed outside the books can wait for one.
+      guard limit.use == .binding else { return nil }
+      return Objection(remark: "there is no mark for \(subject)", advice: "check that it is listed and has a price")
+    }
+    let trade = "\(limit.side == .buy ? "buying" : "selling") \(subject) at"
+    let coinPrice = coinPrice(in: limit, mark: prices.mark)
+    if case .triggered(let level) = limit.use {
+      guard let level else { return coinPrice }
+      prices.mark = level
+      guard prices.isSlip(limit.price, for: limit.side) else { return nil }
+      return coinPrice
+        ?? Objection(remark: "\(trade) \(limit.price.usdText) is far from its trigger at \(level.usdText)")
+    }
+    guard prices.isFar(limit.price, for: limit.side) else { return nil }
+    var worst = limit.price
+    if let reach = reach(of: limit, booksSince: booksSince) {
+      guard let price = reach.worstPrice, prices.isFar(price, for: limit.side) else { return nil }
+      // At a fifth of the mark, the best bid is more likely a trap than a crash. So the trader has to name that very price.
+      let isCredible = !prices.isSlip(price, for: limit.side) || reach.isAtBestPrice
+      if limit.isReduceOnly, reach.isShown, isCredible { return nil }
+      worst = price
+    }
+    return coinPrice ?? Objection(remark: "\(trade) \(worst.usdText) is far from the mark of \(prices.mark.usdText)")
+  }
+
+  func name(_ instrument: InstrumentID) -> String { InstrumentName.format(instrument, underlyings: underlyings) }
+
+  private func limit(of amendment: AmendOrder, by account: AccountID) -> PriceLimit? {
+    guard let order = known.order(amendment.order, of: account), order.price != amendment.price,
+      let instrument = InstrumentName.parse(order.instrument, underlyings: underlyings)
+    else { return nil }
+    // A total is an upper bound of what the order can still take.
+    let quantity = amendment.quantity > 0 ? amendment.quantity : order.remaining
+    return PriceLimit(instrument, order.side, amendment.price, .resting(quantity), isReduceOnly: order.isReduceOnly)
+  }
+
+  private func reach(of limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> BookReach? {
+    guard let booksSince, let quantity = limit.excusableQuantity, let instrument = limit.instrument,
+      list(of: instrument).knows(name(instrument), since: booksSince), let listing = listing(instrument)
+    else { return nil }
+    return BookReach(of: limit, taking: quantity, in: listing)
+  }
+
+  /// The network would place the high bid, and reject only the ask.
+  private func swappedSides(of quote: Quote) -> Objection? {
+    guard quote.bidQuantity > 0, quote.askQuantity > 0, quote.bidPrice > quote.askPrice else { return nil }
+    let prices = "\(quote.bidPrice.usdText), is above its ask, \(quote.askPrice.usdText)"
+    return Objection(remark: "the bid for \(name(quote.instrument)), \(prices)", advice: "swap them")
+  }
+
+  private func farVolatility(of wanted: VolatilityOrder) -> Objection? {
+    known.volatilities?.remark(on: wanted, named: name(wanted.order.instrument))
+      .map { Objection(remark: $0, advice: "write 65% as 0.65 or 65%") }
+  }
+
+  private func coinPrice(in limit: PriceLimit, mark: Price) -> Objection? {
+    guard limit.side == .sell, let option = limit.instrument, option.kind?.isOption == true,
+      let index = listing(option)?.index
+    else { return nil }
+    return CoinPriceCheck.remark(on: limit.price, of: name(option), mark: mark, index: index)
+      .map { Objection(remark: $0, advice: "give the price in USD per contract") }
+  }
+
+  private func prices(of limit: PriceLimit) -> MarkedPrices? {
+    MarkedPrices(legs: limit.legs.map { ($0.ratio, prices(of: $0.instrument)) })
+  }
+
+  private func prices(of instrument: InstrumentID) -> MarkedPrices? {
+    guard let found = listing(instrument) else { return nil }
+    guard instrument.isCombo else { return found.prices }
+    return MarkedPrices(legs: found.legs.map { ($0.ratio, known.contracts.listing($0.name)?.prices) })
+  }
+
+  private func list(of instrument: InstrumentID) -> MarketMemory.List {
+    instrument.isCombo ? known.combos : known.contracts
+  }
+
+  private func listing(_ instrument: InstrumentID) -> MarketMemory.Listing? {
+    list(of: instrument).listing(name(instrument))
+  }
+}

@@ -1,0 +1,57 @@
+// The parts of a transaction that have a price.
+
+import ClearingModel
+import Primitives
+
+struct PricedRequest {
+  let account: AccountID
+  /// Those of the amendments are missing, because an amendment names neither its instrument nor its side.
+  private(set) var limits: [PriceLimit] = []
+  private(set) var amendments: [AmendOrder] = []
+  private(set) var volatilityOrders: [VolatilityOrder] = []
+  private(set) var quotes: [Quote] = []
+  /// All new orders, with those of triggers.
+  private(set) var orders: [PlaceOrder] = []
+
+  init(_ actions: [Action], of account: AccountID) {
+    self.account = account
+    for action in actions {
+      switch action {
+      case .place(let order): add(order)
+      case .trigger(let trigger): add(trigger)
+      case .linked(let linked):
+        if let order = linked.order { add(order) }
+        for trigger in linked.triggers { add(trigger) }
+      case .placeInVolatility(let wanted):
+        volatilityOrders.append(wanted)
+        orders.append(wanted.order)
+      case .amend(let amendment): amendments.append(amendment)
+      case .quote(let quotes): for quote in quotes { add(quote) }
+      case .negotiate(let uses):
+        limits += uses.map { PriceLimit(binding: $0.quote.side.opposite, legs: $0.quote.legs, at: $0.quote.price) }
+      default: break
+      }
+    }
+  }
+
+  private mutating func add(_ order: PlaceOrder) {
+    let taking = order.postOnly || order.timeInForce == .auctionOnly ? 0 : order.quantity
+    let use: PriceLimit.Use = [.ioc, .fok].contains(order.timeInForce) ? .immediate(taking) : .resting(taking)
+    limits.append(PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly))
+    orders.append(order)
+  }
+
+  private mutating func add(_ trigger: TriggerOrder) {
+    let order = trigger.order
+    let isLevelOfContract = trigger.source == .mark || order.instrument.kind == .future
+    let use = PriceLimit.Use.triggered(level: isLevelOfContract ? trigger.level : nil)
+    limits.append(PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly))
+    orders.append(order)
+  }
+
+  private mutating func add(_ quote: Quote) {
+    if quote.bidQuantity > 0 { limits.append(PriceLimit(quote.instrument, .buy, quote.bidPrice, .resting(0))) }
+    if quote.askQuantity > 0 { limits.append(PriceLimit(quote.instrument, .sell, quote.askPrice, .resting(0))) }
+    quotes.append(quote)
+  }
+}
