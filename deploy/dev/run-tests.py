@@ -123,9 +123,11 @@ class Run:
             command += ["--event-stream-output-path", str(self._events), "--event-stream-version", "0"]
         if yields:
             command = ["nice", "-n", "19", *command]
+        # What the clients remember of remote nodes stays out of the real home, and apart from other jobs.
+        variables = {**os.environ, "XDG_DATA_HOME": str(folder / f"{stem}.data")}
         with self._log.open("wb") as log:
             self._process: subprocess.Popen[bytes] = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True, env=variables
             )
         if yields:
             self._set_session_niceness(19)

@@ -28,38 +28,9 @@ public struct NetworkPin: Sendable {
       .verify(Array(JSONText.render(document, pretty: false).utf8))
   }
 
-  /// What `receipt` proves about the transaction `sent`, with the fields that the node left out. Nil without a group key.
-  func provenReceipt(_ receipt: JSONValue, of sent: [UInt8]) throws -> JSONValue? {
-    guard let transaction = try? WireReader.decode(Transaction.self, from: sent),
-      let proven: JSONValue = try verify(receipt, chain: transaction.chain)?.values
-    else { return nil }
-    guard proven["transaction"]?.string == TransactionCheck.hash(of: sent).hex || Self.repeats(transaction, proven)
-    else {
-      throw NodeError("it is the receipt of another transaction")
-    }
-    // Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected.
-    if let code: String = proven["error"]?["code"]?.string, RejectionCode.ofCopies.map(\.name).contains(code),
-      proven["sealed"]?.object == nil
-    {
-      throw NodeError("a copy was rejected as \(code), but the transaction may have executed before")
-    }
-    return proven
-  }
-
-  /// A repeated client ID is answered with the receipt of the first transaction.
-  private static func repeats(_ transaction: Transaction, _ receipt: JSONValue) -> Bool {
-    // These leave the client ID free, and anybody can get them for an imitation of a transaction.
-    let ofImitations: [RejectionCode] = [
-      .malformed, .badSignature, .wrongChain, .notAuthorized, .unknownAccount, .duplicateClientId,
-    ]
-    let code = receipt["status"] == "rejected" ? receipt["error"]?["code"]?.string : nil
-    guard !ofImitations.contains(where: { $0.name == code }) else { return false }
-    let inclusion = receipt["proof"]?["earlierReceipt"] ?? receipt["proof"]?["receipt"]
-    guard transaction.clientID != nil, let text = inclusion?["signed"]?.string,
-      let bytes = Hex.decode(text), let first = try? WireReader.decode(Transaction.self, from: bytes)
-    else { return false }
-    return first.clientID == transaction.clientID && first.account == transaction.account
-      && first.mode == transaction.mode && first.actions == transaction.actions
+  static func require(_ served: Digest, toBe pinned: Digest) throws(CommandFailure) {
+    guard served != pinned else { return }
+    throw CommandFailure(.failed, "this client pins the chain \(pinned.hex), but the node serves \(served.hex)")
   }
 }
 
@@ -85,7 +56,7 @@ extension NodeAPI {
   /// Whether nothing signed for `chain` can have affected this network. A resumed chain does not name all its predecessors.
   public func isUnrelated(to chain: Digest, timeout: Duration) async throws(CommandFailure) -> Bool {
     let document = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
-    let genesis = try await genesis(in: document, under: pin, timeout: timeout)
+    let genesis = try await genesis(in: document, under: trustedPin(timeout: timeout), timeout: timeout)
     return genesis.chain != chain && genesis.resume == nil
   }
 
@@ -104,15 +75,13 @@ extension NodeAPI {
       _ = try await proven(RequestPath("certificates", "latest"), .certificate, chain: chain, timeout: timeout)
       return genesis
     }
-    guard chain == pinned else {
-      throw CommandFailure(.failed, "this client pins the chain \(pinned.hex), but the node serves \(chain.hex)")
-    }
+    try NetworkPin.require(chain, toBe: pinned)
     return genesis
   }
 
-  /// A recent height. With a pinned group key it is one that the network has reached.
+  /// A recent height. With a pinned or remembered group key it is one that the network has reached.
   public func height(timeout: Duration) async throws(CommandFailure) -> Height {
-    guard pin?.groupKey != nil else {
+    guard try await trustedPin(timeout: timeout)?.groupKey != nil else {
       return try await read(RequestPath("status"), timeout: timeout)["height"]?.integer.flatMap { Height(exactly: $0) }
         ?? 0
     }
@@ -120,10 +89,10 @@ extension NodeAPI {
     return try await recent(RequestPath("certificates", "latest"), .certificate, chain: chain, timeout: timeout).height
   }
 
-  /// An account's open orders. With a pinned group key each of them is proven, but the list may be incomplete.
+  /// An account's open orders. With such a key each of them is proven, but the list may be incomplete.
   public func openOrders(of account: AccountID, timeout: Duration) async throws(CommandFailure) -> [JSONValue] {
     let path: RequestPath = RequestPath("accounts", account.hex)
-    guard pin?.groupKey != nil else { return try await read(path, timeout: timeout)["orders"]?.array ?? [] }
+    guard try await trustedPin(timeout: timeout)?.groupKey != nil else { return try await read(path, timeout: timeout)["orders"]?.array ?? [] }
     let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
     let report: ProofReport = try await recent(path.with("proof", "true"), .account, chain: chain, timeout: timeout)
     guard report.values["account"]?.string == account.hex else { throw Self.unproven("it concerns another account") }
@@ -144,6 +113,7 @@ extension NodeAPI {
     _ path: RequestPath, _ kind: ProofReport.Kind, chain: Digest, timeout: Duration
   ) async throws(CommandFailure) -> ProofReport {
     let document: JSONValue = try await read(path, timeout: timeout)
+    let pin: NetworkPin? = try await trustedPin(timeout: timeout)
     let report: ProofReport?
     do throws(ProofFault) {
       report = try pin?.verify(document, chain: chain)

@@ -23,9 +23,9 @@ public struct NetworkTerms: Sendable {
     self.sources = sources
   }
 
-  /// Proven if `api` has a pin. Otherwise the node's word, with which it could exchange one underlying for another.
+  /// Proven if `api` has a pin or remembers one. Otherwise the node's word, with which it could exchange one underlying for another.
   public static func load(from api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> NetworkTerms {
-    if let pin: NetworkPin = api.pin {
+    if let pin: NetworkPin = try await api.trustedPin(timeout: timeout) {
       let (genesis, terms) = try await api.terms(under: pin, timeout: timeout)
       return NetworkTerms(chain: genesis.chain, underlyings: terms.underlyings, sources: terms.custody?.sources ?? [])
     }

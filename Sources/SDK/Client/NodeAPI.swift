@@ -2,8 +2,10 @@
 // sentence.
 
 import APIModel
+import ClearingModel
 public import Platform
 public import Primitives
+import Wire
 
 public struct NodeAPI: Sendable {
   /// How long a write waits: for finality, for its certificate, not at all, or until an envelope is in the queue.
@@ -22,8 +24,14 @@ public struct NodeAPI: Sendable {
   }
 
   public let client: HTTPClient
-  /// What terms and proven receipts are checked against; nil where the node is trusted.
+  /// What the user has said of the network. Terms and proven receipts are checked against it.
   public let pin: NetworkPin?
+  /// Takes the place of a group key that was not given, if the node is remote.
+  public var remembered: RememberedNetwork?
+  /// Whether an outcome counts only with its proof, whatever a submission waits for.
+  public var provesReceipts: Bool = false
+  /// How the caller turns that off, for hints.
+  public var proofOverride: String = "--no-proven"
   /// The time for the nonces and expiries of the requests that this signs.
   public var now: @Sendable () -> Timestamp = { Clock.wall }
   /// Asked with each read. Nil where the node's release does not matter, or has been checked.
@@ -123,6 +131,14 @@ public struct NodeAPI: Sendable {
   public func submit(
     _ bytes: [UInt8], hash: Digest, wait: Wait, timeoutSeconds: Int64, isFirstAttempt: Bool = false
   ) async -> Submission {
+    let wait: Wait = provesReceipts && wait == .final ? .proven : wait
+    let key: PublicKey?
+    do {
+      key = wait == .proven ? try await receiptKey(timeout: .seconds(timeoutSeconds)) : nil
+    } catch {
+      let code = error.code == .unreachable ? "unreachable" : "unproven"
+      return Self.unsent(hash, error, code: code, isFirstAttempt: isFirstAttempt)
+    }
     let path = RequestPath("transactions").with("wait", wait.rawValue).with("timeout", String(timeoutSeconds))
     let request = HTTPRequest.post(path.description, contentType: "application/octet-stream", body: bytes)
     do {
@@ -132,14 +148,26 @@ public struct NodeAPI: Sendable {
       guard case .receipt(let receipt) = verdict else {
         return Self.submission(verdict, reply, hash: hash, isFirstAttempt: isFirstAttempt)
       }
-      let result = wait == .proven ? verified(Self.judge(receipt), of: bytes, hash: hash) : Self.judge(receipt)
+      if provesReceipts, wait != .proven, !receipt.claimsNoOutcome {
+        // The node knew the outcome at once. The same bytes execute at most once, and now bring its proof.
+        return await submit(bytes, hash: hash, wait: .proven, timeoutSeconds: timeoutSeconds)
+      }
+      let result = key.map { Self.verified(receipt, of: bytes, hash: hash, under: $0) } ?? Self.judge(receipt)
       return Self.doubting(result, of: bytes, hash: hash, isFirstAttempt: isFirstAttempt)
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
-      let failure = Self.failure(error)
-      let receipt = Self.receipt(hash, isFirstAttempt ? "rejected" : "unknown", code: "unreachable", failure)
-      return Submission(receipt: receipt, failure: failure, isWorthRepeating: true)
+      return Self.unsent(hash, Self.failure(error), code: "unreachable", isFirstAttempt: isFirstAttempt)
     }
+  }
+
+  /// For an attempt that did not leave this process.
+  private static func unsent(_ hash: Digest, _ failure: CommandFailure, code: String, isFirstAttempt: Bool)
+    -> Submission
+  {
+    var failure = failure
+    if code != "unreachable", !isFirstAttempt { failure.code = .unknown }
+    let receipt = receipt(hash, isFirstAttempt ? "rejected" : "unknown", code: code, failure)
+    return Submission(receipt: receipt, failure: failure, isWorthRepeating: code == "unreachable")
   }
 
   /// Unknown in place of a receipt that settles nothing.
@@ -159,16 +187,15 @@ public struct NodeAPI: Sendable {
     return Submission(receipt: .object(members), failure: failure)
   }
 
-  /// With a pinned group key, what the receipt's proof says in place of what the node says.
-  private func verified(_ result: Submission, of bytes: [UInt8], hash: Digest) -> Submission {
+  /// What the receipt's proof says in place of what the node says.
+  private static func verified(_ claimed: JSONValue, of bytes: [UInt8], hash: Digest, under key: PublicKey)
+    -> Submission
+  {
     do {
-      guard let proven = try pin?.provenReceipt(result.receipt, of: bytes)?.completedReceipt else { return result }
-      var members = proven.withRules(of: result.receipt).object ?? [:]
-      // They stay the node's word, and only repeat a transaction that is proven to have executed.
-      if proven["status"] == "final" { members["payments"] = result.receipt["payments"] }
-      return Self.judge(.object(members))
+      let sent = try WireReader.decode(Transaction.self, from: bytes)
+      return judge(try ReceiptProof(claimed, chain: sent.chain, groupKey: key).receipt(answering: sent, hash: hash))
     } catch {
-      return Self.unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
+      return unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
     }
   }
 

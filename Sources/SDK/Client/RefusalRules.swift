@@ -38,7 +38,7 @@ extension JSONValue {
       error["advice"] = claimed["error"]?["advice"]
       members["error"] = .object(error)
     }
-    for key in ["figures", "stopWarnings"] { members[key] = claimed[key] }
+    for key in ["figures", "stopWarnings", "remaining"] { members[key] = claimed[key] }
     if let orders = members["orders"]?.array, let named = claimed["orders"]?.array, named.count == orders.count {
       members["orders"] = .array(zip(orders, named).map { $0["error"]?.string == nil ? $0 : $0.namingRule(of: $1) })
     }

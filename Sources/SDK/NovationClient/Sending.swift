@@ -6,24 +6,34 @@ import Platform
 import Primitives
 
 extension NodeClient {
-  /// Sends a transaction and returns its receipt once it is final. With `withProof` it also waits for the proof, which is
-  /// then in `Receipt.document`.
+  /// Sends a transaction and returns its receipt once it is final. With `withProof`, which is the default for a URL, it also
+  /// waits for the proof and verifies it. The proof is then in `Receipt.document`.
   ///
   /// If the connection breaks or the node is busy, it sends the same bytes again until the timeout. They may have been sent
   /// before, so it throws `refused` only if the node shows that they never execute. Every other failure but `rejected` is
   /// `outcomeUnknown`, also when the task is cancelled.
   @discardableResult
-  public func send(_ transaction: SignedTransaction, withProof: Bool = false) async throws(NovationError) -> Receipt {
+  public func send(_ transaction: SignedTransaction, withProof: Bool? = nil) async throws(NovationError) -> Receipt {
     try await send(transaction, withProof: withProof, isNew: false)
   }
 
+  /// The API for one call, and what that waits for. A remote node's receipt counts only with its proof, unless the caller declines.
+  func submitter(withProof: Bool?) -> (api: NodeAPI, wait: NodeAPI.Wait) {
+    let isRemote = api.client.endpoint.socketPath == nil
+    var api = api
+    api.provesReceipts = isRemote && withProof != false
+    api.proofOverride = "withProof: false"
+    return (api, withProof ?? isRemote ? .proven : .final)
+  }
+
   /// `isNew`: it was signed for this call, so only this call's attempts can have executed it.
-  func send(_ transaction: SignedTransaction, withProof: Bool, isNew: Bool) async throws(NovationError) -> Receipt {
+  func send(_ transaction: SignedTransaction, withProof: Bool?, isNew: Bool) async throws(NovationError) -> Receipt {
+    let (api, wait) = submitter(withProof: withProof)
     var retries = Retries(timeout: timeout)
     var isFirstAttempt = isNew
     while true {
       let submission: NodeAPI.Submission = await api.submit(
-        transaction.bytes, hash: transaction.digest, wait: withProof ? .proven : .final,
+        transaction.bytes, hash: transaction.digest, wait: wait,
         timeoutSeconds: retries.secondsLeft, isFirstAttempt: isFirstAttempt)
       do throws(NovationError) {
         return try submission.executedReceipt()

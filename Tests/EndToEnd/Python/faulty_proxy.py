@@ -8,7 +8,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, NamedTuple
 
 import httpx
-from local_network import PATIENCE
+from local_network import PATIENCE, forget_node
 
 
 class Fault(NamedTuple):
@@ -24,6 +24,7 @@ class FaultyProxy(ThreadingHTTPServer):
     def __init__(self, socket: str) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
+        forget_node(self.url)
         transport = httpx.HTTPTransport(verify=False, uds=socket)
         self.node = httpx.Client(base_url="http://localhost", transport=transport, timeout=PATIENCE)
         self.faults: list[Fault] = []

@@ -24,6 +24,15 @@ PATIENCE = 180
 DELAYS = ("stalePrice", "noMark", "expired")
 # For the nodes' environment, so that one host can test either layout of their threads.
 LAYOUT = {name: value for name, value in os.environ.items() if name == "NOVATION_PROCESSORS"}
+# What the clients remember of remote nodes stays out of the real home.
+DATA_HOME = Path(tempfile.mkdtemp(prefix="novation-data-"))
+os.environ["XDG_DATA_HOME"] = str(DATA_HOME)
+atexit.register(shutil.rmtree, DATA_HOME, ignore_errors=True)
+
+
+def forget_node(url: str) -> None:
+    """For a new server, since another network may have had its port."""
+    (DATA_HOME / "novation/known/nodes" / url.partition("//")[2]).unlink(missing_ok=True)
 
 
 def until(find: Callable[[], T | None], what: str) -> T:
@@ -67,6 +76,8 @@ class Devnet:
         self.chain: str = document["chainId"]
         self.nodes: list[dict[str, Any]] = document["nodes"]
         self.urls: list[str] = [node["url"] for node in self.nodes]
+        for url in self.urls:
+            forget_node(url)
         self.socket: str = self.nodes[0]["socket"]
         self._clients: list[Client] = []
         with Client(self.socket, timeout=PATIENCE) as client:

@@ -1,7 +1,8 @@
 """Measures the processor time of an asyncio market maker that requotes both sides of 1,450 options every second.
 
 The maker uses only the package's public API and a trading listener with its default limits. It follows the chain's
-Greeks and its own fills, and checks every side in every receipt. The figures are printed as JSON.
+Greeks and its own fills, and checks every side in every receipt, for which it asks no proof. The figures are printed
+as JSON.
 """
 
 import argparse
@@ -62,9 +63,9 @@ class Maker:
         return Quote(name, (int(ticks * (1 - SPREAD)) * TICK, size), (int(ticks * (1 + SPREAD) + 1) * TICK, size))
 
 
-async def measure(url: str, key: Key, seconds: int) -> dict[str, float]:
+async def measure(url: str, chain_id: str, key: Key, seconds: int) -> dict[str, float]:
     async with (
-        AsyncClient(url) as client,
+        AsyncClient(url, chain_id=chain_id, proof=False) as client,
         client.stream("greeks", "account", underlying="BTC", account=key.public) as events,
         asyncio.TaskGroup() as tasks,
     ):
@@ -101,11 +102,13 @@ def main() -> None:
     try:
         say(f"    listing {len(OPTIONS):,} options")
         with systems.devnet(executable, options.dir.resolve(), *words) as directory:
-            node, keys = json.loads((directory / "devnet.json").read_text())["nodes"][0], directory / "keys"
+            devnet = json.loads((directory / "devnet.json").read_text())
+            node, keys = devnet["nodes"][0], directory / "keys"
             terms = (f"--tick={TICK}", f"--lot={SIZE}", f"--key={keys}/authority.key", f"--socket={node['socket']}")
             for half in (OPTIONS[::2], OPTIONS[1::2]):
                 systems.run([executable, "instrument", "add", *half, *terms], 60)
-            print(json.dumps(asyncio.run(measure(node["url"], Key.load(keys / "maker1.key"), options.seconds))))
+            key = Key.load(keys / "maker1.key")
+            print(json.dumps(asyncio.run(measure(node["url"], devnet["chainId"], key, options.seconds))))
     except* (BenchError, NovationError, OSError) as errors:
         sys.exit(f"bench: {systems.first_cause(errors)}")
 

@@ -9,12 +9,14 @@ import Verifier
 
 package struct PinOptions: ParsableArguments {
   static let variable: String = "NOVATION_GROUP_KEY"
+  /// Made once, so that a command asks its node only once who it is.
+  private static let remembered: RememberedNetwork = RememberedNetwork()
 
   @Option(
     help: ArgumentHelp(
       """
       The network's group key, against which the node's answers are checked before signing. With --node or --sealed, \
-      \(variable) sets the default.
+      \(variable) sets the default. (default: the first key that the remote node has shown)
       """, valueName: "key"), transform: IDArgument.read)
   package var groupKey: String?
   @Option(
@@ -34,9 +36,13 @@ package struct PinOptions: ParsableArguments {
     }
   }
 
-  /// The node's API under the pin, if there is one.
-  package func api(_ node: SocketOption, isSealed: Bool = false) throws(CommandFailure) -> NodeAPI {
-    NodeAPI(client: node.api.client, pin: try pin(usesEnvironment: isSealed || node.socket == nil))
+  /// The node's API under the given pin, or the remembered one. A remote node proves its receipts unless `proven` is false.
+  package func api(_ node: SocketOption, isSealed: Bool = false, proven: Bool? = nil) throws(CommandFailure) -> NodeAPI {
+    var api = NodeAPI(client: node.api.client, pin: try pin(usesEnvironment: isSealed || node.socket == nil))
+    guard node.socket == nil else { return api }
+    api.provesReceipts = proven != false
+    api.remembered = Self.remembered
+    return api
   }
 
   private func pin(usesEnvironment: Bool) throws(CommandFailure) -> NetworkPin? {

@@ -56,9 +56,13 @@ package struct SimulatedClockOption: ParsableArguments {
 }
 
 extension NodePool {
-  /// The fallbacks share the first node's pinned key.
+  /// The fallbacks share the first node's pinned key, and a remote one proves its receipts under it.
   package convenience init(_ name: String, _ first: NodeAPI, fallbacks: [NodeArgument], caFile: String?) throws {
-    self.init(
-      name, first, fallbacks: try fallbacks.map { NodeAPI(client: try $0.api(caFile: caFile).client, pin: first.pin) })
+    let others = try fallbacks.map { fallback in
+      var api = NodeAPI(client: try fallback.api(caFile: caFile).client, pin: first.pin)
+      api.provesReceipts = first.pin?.groupKey != nil && fallback.endpoint.socketPath == nil
+      return api
+    }
+    self.init(name, first, fallbacks: others)
   }
 }

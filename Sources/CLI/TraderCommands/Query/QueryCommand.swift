@@ -141,23 +141,6 @@ struct QueryCommand: AsyncParsableCommand {
     }
   }
 
-  struct TransactionQuery: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "transaction", abstract: "Show a transaction's receipt.")
-    @Argument(help: "Transaction hash (64 hexadecimal digits).", transform: IDArgument.read) var hash: String
-    @OptionGroup var query: QueryOptions
-
-    func validate() throws {
-      if Digest(hex: hash) == nil { throw ValidationError("\"\(hash)\": expected 64 hexadecimal digits.") }
-    }
-
-    func run() async throws {
-      let document = try await query.read(RequestPath("transactions", hash))
-      let receipt = document.completedReceipt ?? document
-      query.print(receipt) { ReceiptView.render(receipt, style: $0) }
-    }
-  }
-
   struct CertificateQuery: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "certificate", abstract: "Show the certificate that proves the state at a height.")

@@ -36,12 +36,13 @@ struct ShardOption: ParsableArguments {
     try await api.shard(shard, owner: owner, timeout: timeout)
   }
 
-  /// The chain ID to sign for. Under a pinned group key the node is not trusted to say which shard a name means.
+  /// The chain ID to sign for. A remote or pinned node is not trusted to say which shard a name means.
   func id(_ submit: SubmitOptions) async throws(CommandFailure) -> Digest {
     let api: NodeAPI = try submit.api()
     let given: Digest? = Digest(hex: shard)
-    guard given != nil || api.pin == nil else {
-      throw CommandFailure(.usage, "with a pinned group key, --shard must be the shard's chain ID, not its name")
+    guard given != nil || (api.pin == nil && !api.provesReceipts) else {
+      throw CommandFailure(
+        .usage, "with --node or a pinned group key, --shard must be the shard's chain ID, not its name")
     }
     let document: ShardDocument = try await read(api, timeout: submit.timeout.timeout.duration)
     guard let id: Digest = given ?? Digest(hex: document.shard.id) else {

@@ -195,7 +195,13 @@ public struct Devnet: Sendable {
     let genesis = try file.genesis()
     try FileAccess.write(Array(file.render().utf8), to: layout.genesis, mode: 0o600, isNew: true)
     var listeners: [String?] = []
-    let trading: [String?] = try nodes.map { _ in options.hasTradingListener ? "127.0.0.1:\(try reservePort())" : nil }
+    let trading: [String?] = try nodes.map { _ in
+      guard options.hasTradingListener else { return nil }
+      let port = try reservePort()
+      // The user's clients may know an earlier devnet by this port.
+      KnownNodes.standard.forget(loopbackPort: port)
+      return "127.0.0.1:\(port)"
+    }
     for node in nodes {
       var listener: String?
       if options.hasDashboard {

@@ -16,7 +16,8 @@ from ._subscription import stream_request
 class Client(Queries, Blocking):
     """Talks to one or more nodes of a network, each given as a URL or the path of a Unix socket. Threads can share it.
 
-    Give `chain_id` and `group_key` for nodes that you do not run. `ca_file` replaces the system's certificates.
+    The receipts of a URL are verified under `group_key`, or else under the first key that this user has seen for its
+    network. With `proof=False` they are the node's word. `ca_file` replaces the system's certificates.
     A call tries the nodes in turn for `timeout` seconds. The constructor fails at once if all are down.
     After a fork or pickling, each process opens and closes connections of its own.
     """
@@ -28,8 +29,9 @@ class Client(Queries, Blocking):
         group_key: str | None = None,
         ca_file: FilePath | None = None,
         timeout: float = 30,
+        proof: bool | None = None,
     ) -> None:
-        super().__init__(BlockingNode, nodes, chain_id, group_key, ca_file, timeout)
+        super().__init__(BlockingNode, nodes, chain_id, group_key, ca_file, timeout, proof)
         run_blocking(self._open())
 
     def __enter__(self) -> Self:
@@ -63,8 +65,9 @@ class AsyncClient(Queries, Asynchronous):
         group_key: str | None = None,
         ca_file: FilePath | None = None,
         timeout: float = 30,
+        proof: bool | None = None,
     ) -> None:
-        super().__init__(AsyncNode, nodes, chain_id, group_key, ca_file, timeout)
+        super().__init__(AsyncNode, nodes, chain_id, group_key, ca_file, timeout, proof)
 
     def __await__(self) -> Generator[Any, None, Self]:
         return self.__aenter__().__await__()

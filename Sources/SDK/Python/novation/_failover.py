@@ -8,6 +8,7 @@ from typing import Self, TypeVar
 
 from ._documents import parse
 from ._errors import InvalidInput, ProofError, ReadError, malformed_as
+from ._known_nodes import KnownNodes
 from ._node import Failure, Node, Request
 from ._release import check_release
 from ._wire import hex32
@@ -21,13 +22,14 @@ _PAUSE_SECONDS_MAX: float = 2
 
 
 class Pool:
-    """The nodes of one network. Calls stay with a node until it fails."""
+    """The nodes of one network. Calls stay with a node until it fails. `known` is None if the network is pinned."""
 
-    def __init__(self, nodes: Sequence[Node], chain_id: str | None, timeout: float) -> None:
+    def __init__(self, nodes: Sequence[Node], chain_id: str | None, known: KnownNodes | None, timeout: float) -> None:
         self.chain_id: str | None = chain_id
         self.timeout: float = timeout
         # The names of the custody sources, on the word of the nodes whose chain has been checked.
         self.sources: list[str] = []
+        self._known: KnownNodes | None = known
         self._nodes: list[Node] = list(nodes)
         self._checked: set[Node] = set()
 
@@ -51,6 +53,8 @@ class Pool:
                 genesis = parse(await node.fetch(Request("/v1/genesis", {"consistency": "local"}), seconds))
                 chain_id = hex32(genesis["chainId"], "chainId").hex()
                 sources = list(map(str, (genesis.get("custody") or {}).get("sources", ())))
+            if self._known and node.is_remote and self.chain_id in (None, chain_id):
+                self._known.admit(chain_id, node.name)
         except ReadError as error:
             raise Failure(str(error), error.code, is_temporary=False, is_unsent=True) from None
         except Failure as failure:

@@ -79,6 +79,7 @@ class Failure(Exception):
 class Node(ABC):
     def __init__(self, endpoint: Endpoint) -> None:
         self.name: str = endpoint.name
+        self.is_remote: bool = not endpoint.is_socket
         self._endpoint: Endpoint = endpoint
         self._is_closed: bool = False
 

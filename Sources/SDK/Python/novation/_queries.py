@@ -16,6 +16,7 @@ from ._filters import Filters, OrderFilters, Paging, ReadOptions
 from ._instrument import Instrument
 from ._node import Request
 from ._parameters import Parameter
+from ._proven_receipts import looked_up
 from ._records import hash_locks
 from ._session import Session
 from ._what_if import Move, SupposedTrades, what_if_request
@@ -45,35 +46,36 @@ class Queries(Session):
 
     @operation
     async def account(self, account: str, *, proof: bool = False, **filters: Unpack[Filters]) -> Account:
-        """With `proof` and a pinned group key, the holdings are verified. Filters narrow positions and orders."""
+        """With `proof` and a given or remembered key, the holdings are verified. Filters narrow positions and orders."""
+        verifier = await self._pin.required_verifier() if proof else None
 
         def read(document: Document) -> Account:
-            if proof and self._verifier:
-                self._verifier.account(document, account)
+            if verifier:
+                verifier.account(document, account)
             return Account.read(document)
 
         parameters: Document = {**filters, "proof": proof or None}
         return await self._read(f"/v1/accounts/{_id(account)}", parameters, read)
 
     @operation
-    async def receipt(self, transaction: str, *, proof: bool = False) -> Receipt | None:
-        """The receipt of the transaction with this hash, also of a rejected one. With `proof` as for `account`.
+    async def receipt(self, transaction: str, *, proof: bool | None = None) -> Receipt | None:
+        """The receipt of the transaction with this hash, also of a rejected one.
 
         None does not show that it failed: it may not be final yet, or no node that answered has kept its block.
+        `proof` is as for `Trader.submit`. A receipt that is not proven raises `ProofError`, and says nothing either.
         """
+        needs_proof = await self._pin.needs_proof(proof)
 
         def read(document: Document) -> Receipt | None:
             if document["transaction"] != transaction.lower():
                 raise ValueError("this is the receipt of another transaction")
             if document["status"] == "queued":
                 return None
-            if proof and self._verifier:
-                self._verifier.receipt(document, transaction)
-            return Receipt.read(document)
+            return looked_up(document, self._verifier) if needs_proof and self._verifier else Receipt.read(document)
 
         path = f"/v1/transactions/{hex32(transaction, 'transaction').hex()}"
         try:
-            return await self._read(path, {"proof": proof or None}, read)
+            return await self._read(path, {"proof": needs_proof or None}, read)
         except ReadError as error:
             if error.code != "notFound":
                 raise

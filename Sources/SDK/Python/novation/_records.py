@@ -69,7 +69,7 @@ def receipt(outcome: bytes, block: BlockRecord, document: Document) -> Receipt:
     transaction, is_rejected = reader.fields("32s4x?")
     rejection = _optional_code(reader)
     duplicate_of = reader.take(32).hex() if reader.integer("B") else None
-    orders = [_order_result(reader, names) for _ in reader.count()]
+    orders = [_order_result(reader, names, document["orders"][place]) for place in reader.count()]
     fills = [_fill(reader, names) for _ in reader.count()]
     orders = _as_shown(orders, fills, document)
     withdrawals = [reader.integer("Q") for _ in range(reader.integer("H"))]
@@ -105,8 +105,11 @@ def _as_shown(orders: list[OrderResult], fills: list[Fill], document: Document) 
     ]
 
 
-def _order_result(reader: Reader, names: Names) -> OrderResult:
-    number, _client_id = reader.integer("2xQ"), reader.optional("Q")
+def _order_result(reader: Reader, names: Names, printed: Document) -> OrderResult:
+    number, client_id = reader.integer("2xQ"), reader.optional("Q")
+    # A caller finds its order in the document by this ID.
+    if printed.get("clientId") != (None if client_id is None else str(client_id)):
+        raise ProofError("an order's client ID differs from its proof")
     instrument, price = reader.integer("Q"), reader.optional("q")
     filled, remaining, state = reader.fields("qqB")
     return OrderResult(

@@ -6,40 +6,34 @@ from ._explanations import log_stop_warnings
 from ._failover import Attempts, Pool
 from ._node import Failure, Node, Request
 from ._outcomes import Rejected, Unknown
+from ._pin import Pin
+from ._proven_receipts import check_answer, may_be_of_copy
 from ._transaction import Transaction
 from ._trees import require
-from ._verifier import Verifier, inclusion_of
 
 # By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
 _TURNED_AWAY: frozenset[int] = frozenset({301, 307, 308, 401, 407, 413, 429})
-# Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected like this.
-_REJECTIONS_OF_COPIES: frozenset[str] = frozenset({"nonceUsed", "nonceOutOfWindow", "expired"})
-# These leave the client ID free, and anybody can get the first ones for an imitation of a transaction.
-_REJECTIONS_AT_ADMISSION: frozenset[str] = _REJECTIONS_OF_COPIES | {
-    "malformed",
-    "badSignature",
-    "wrongChain",
-    "notAuthorized",
-    "unknownAccount",
-    "duplicateClientId",
-}
 
 
 class Sender:
-    """With a `verifier`, a receipt that was asked for with its proof counts only if that holds."""
+    """If the pin has a key, a receipt that needs its proof counts only if that holds."""
 
-    def __init__(self, pool: Pool, verifier: Verifier | None) -> None:
+    def __init__(self, pool: Pool, pin: Pin) -> None:
         self._pool: Pool = pool
-        self._verifier: Verifier | None = verifier
+        self._pin: Pin = pin
 
-    async def send(self, transaction: Transaction, *, proof: bool, is_new: bool) -> Receipt:
+    async def send(self, transaction: Transaction, *, proof: bool | None, is_new: bool) -> Receipt:
         """`is_new`: nobody else has had these bytes, so only this call's attempts can execute them."""
+        try:
+            proof = await self._pin.needs_proof(proof)
+        except ReadError as error:
+            raise (NotSent(str(error), error.code) if is_new else Unknown(str(error), transaction)) from None
         attempts = Attempts(self._pool)
         may_execute = not is_new
         async for node in attempts:
             try:
                 receipt = await self._attempt(node, transaction, proof, attempts.patience)
-                is_doubtful = may_execute and _may_be_of_copy(receipt)
+                is_doubtful = may_execute and may_be_of_copy(receipt)
                 if is_doubtful and receipt.document["error"].get("neverExecutes") != transaction.hash:
                     message = f"{node.name}: a copy was rejected as {receipt.rejection}"
                     raise Failure(message, "unknown", is_temporary=False)
@@ -76,28 +70,11 @@ class Sender:
                 require(is_own or may_repeat, "this is the receipt of another transaction")
                 if proof and not receipt.document.get("proof"):
                     raise Failure(f"{node.name}: the receipt has no proof yet", "notCertified", is_temporary=True)
-                if proof and self._verifier:
-                    _check_proof(receipt, transaction, self._verifier)
+                if proof and self._pin.verifier:
+                    check_answer(receipt, transaction, self._pin.verifier)
                 return receipt
         except (ReadError, ProofError) as error:
             raise Failure(f"{node.name}: {error}", "badResponse", is_temporary=False) from None
-
-
-def _check_proof(receipt: Receipt, sent: Transaction, verifier: Verifier) -> None:
-    verifier.receipt(receipt.document, receipt.transaction)
-    if receipt.transaction != sent.hash:
-        signed = inclusion_of(receipt.document).get("signed")
-        first = Transaction(bytes.fromhex(signed)) if signed else sent
-        require(first.hash == receipt.transaction and sent.repeats(first), "this is the receipt of another transaction")
-        require(receipt.rejection not in _REJECTIONS_AT_ADMISSION, "this is the rejection of another transaction")
-    require(
-        not _may_be_of_copy(receipt),
-        f"a copy was rejected as {receipt.rejection}, but the transaction may have executed before",
-    )
-
-
-def _may_be_of_copy(receipt: Receipt) -> bool:
-    return receipt.rejection in _REJECTIONS_OF_COPIES and receipt.envelope is None
 
 
 def _is_refusal(failure: Failure) -> bool:

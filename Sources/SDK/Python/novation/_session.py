@@ -15,10 +15,12 @@ from ._endpoint import Endpoint, Trust
 from ._errors import InvalidInput, ProofError, ReadError, UnknownUnderlying
 from ._failover import Attempts, Pool
 from ._key import FilePath
+from ._known_nodes import KnownNodes
 from ._marks import MarketMemory
 from ._names import Names
 from ._node import Failure, Node, Request
 from ._parameters import Parameter, query_of
+from ._pin import PROOF_OVERRIDE, Pin
 from ._sending import Sender
 from ._signed_ids import SignedClientIDs
 from ._transaction import Transaction
@@ -42,6 +44,7 @@ class Session:
         group_key: str | None,
         ca_file: FilePath | None,
         timeout: float,
+        proof: bool | None,
     ) -> None:
         if not nodes or not all(isinstance(node, str | os.PathLike) for node in nodes):
             raise InvalidInput("give each node as an argument: a URL or the path of a Unix socket")
@@ -51,13 +54,20 @@ class Session:
         pinned_chain = None if chain_id is None else hex32(chain_id, "chain_id").hex()
         addresses = [os.fspath(node) for node in nodes]
         trust = Trust(any(address.lower().startswith("https:") for address in addresses), ca_file)
-        self._pool: Pool = Pool([make_node(Endpoint(address, trust)) for address in addresses], pinned_chain, timeout)
-        self._group_key: str | None = group_key
+        connections = [make_node(Endpoint(address, trust)) for address in addresses]
+        known = KnownNodes()
+        self._pool: Pool = Pool(connections, pinned_chain, None if chain_id or group_key else known, timeout)
+        self._pin: Pin = Pin(self._pool, known, group_key, proof)
+        self._sender: Sender = Sender(self._pool, self._pin)
         self._is_connected: bool = False
         # The highest that a status has shown, or 0 before the first.
         self._protocol_version: int = 0
         self._market: MarketMemory = MarketMemory()
         self._signed_ids: SignedClientIDs = SignedClientIDs()
+
+    @property
+    def _verifier(self) -> Verifier | None:
+        return self._pin.verifier
 
     @operation
     async def get(self, path: str, /, **parameters: Parameter) -> Document:
@@ -67,7 +77,7 @@ class Session:
         return await self._read(path, parameters, lambda document: document)
 
     @operation
-    async def send(self, transaction: Transaction, *, proof: bool = False) -> Receipt:
+    async def send(self, transaction: Transaction, *, proof: bool | None = None) -> Receipt:
         """Sends a transaction that was signed earlier, as `Trader.submit` does.
 
         It may have been sent before, so `NotSent` comes only when a node knows that it never executes.
@@ -80,7 +90,7 @@ class Session:
     async def _sealing_key(self, used: Sequence[bytes], deadline: float) -> bytes | None:
         """SEAL-2: the proven key. Waits while there is none but the `used` ones, and gives None at the deadline."""
         verifier = self._verifier
-        if verifier is None:
+        if verifier is None or not self._pin.is_given:
             raise InvalidInput("sealing needs the client's group_key: without it, a node could read the orders")
 
         def read(document: Document) -> bytes | None:
@@ -114,10 +124,9 @@ class Session:
             return
         await Attempts(self._pool, waits_for_nodes=False).read(self._pool.check_chain)
         self.chain_id: str = self._pool.chain_id or ""
-        self._verifier: Verifier | None = None if self._group_key is None else Verifier(self.chain_id, self._group_key)
+        await self._pin.connect()
         self.underlyings: list[str] = await self._read_underlyings()
         self._names: Names = Names(self.underlyings)
-        self._sender: Sender = Sender(self._pool, self._verifier)
         self._is_connected = True
 
     async def _perform(self, call: Callable[[], Awaitable[T]]) -> T:
@@ -194,4 +203,9 @@ class Session:
         if verifier is None:
             return await self._read("/v1/genesis", {}, lambda genesis: list(map(str, genesis["underlyings"])))
         request = Request("/v1/records", {"proof": "true", "consistency": "local"}, UNDERLYINGS_REQUEST)
-        return await self._fetch(request, verifier.underlyings)
+        try:
+            return await self._fetch(request, verifier.underlyings)
+        except ReadError as error:
+            if error.code != "notCertified" or self._pin.is_given:
+                raise
+            raise ReadError(f"{error} The client's {PROOF_OVERRIDE}.", error.code) from None

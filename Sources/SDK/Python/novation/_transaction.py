@@ -51,8 +51,22 @@ class Transaction:
 
     @property
     def is_sealed(self) -> bool:
-        # The mode and the number of actions come before the first tag.
-        return self.data[_CLIENT_ID + (9 if self.has_client_id else 1) + 5] == SEALED_TAG
+        # The number of actions comes before the first tag.
+        return self._actions[4:5] == bytes([SEALED_TAG])
+
+    @property
+    def account(self) -> str:
+        """The ID of the account that it acts for."""
+        return self.data[_ACCOUNT].hex()
+
+    def consists_of(self, actions: Sequence[bytes]) -> bool:
+        """Whether these encoded actions are all of its own."""
+        return self._actions == counted(actions)
+
+    @property
+    def _actions(self) -> bytes:
+        mode = _CLIENT_ID + (9 if self.has_client_id else 1)
+        return self.data[mode + 1 : -_SIGNATURE_BYTES]
 
     def repeats(self, first: "Transaction") -> bool:
         """Whether this is `first` signed again soon after, with the same account, client ID, mode and actions."""

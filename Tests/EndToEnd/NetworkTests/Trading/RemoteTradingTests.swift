@@ -2,6 +2,7 @@
 
 import Clearing
 import Foundation
+import NovationClient
 import Primitives
 import Testing
 
@@ -147,17 +148,16 @@ extension NetworkTests {
       defer { orphan.stop() }
       expect(run(order(), through: orphan), 3, "status 502")
       let signed = try Sealer(devnet, "alice", instrument: future.name).order(.buy, at: future.mark / 2, sealedTo: nil)
-      expect(devnet.run(["submit", "-"] + orphan.options, input: Hex.encode(signed.bytes)), 4, "outcome unknown")
+      expect(devnet.run(["submit", "-", "--no-proven"] + orphan.options, input: Hex.encode(signed.bytes)), 4, "unknown")
     }
 
-    @Test func aPinKeepsANodeFromExchangingUnderlyings() throws {
+    @Test func aNodeCannotExchangeUnderlyings() throws {
       let exchanged: @Sendable (Answer) -> String = { $0.body.replacing(#"["BTC","ETH"]"#, with: #"["ETH","BTC"]"#) }
       let sell = order("sell", at: String(future.mark * 2))
-      #expect(
-        try deceived(sell, on: "/v1/genesis", exchanged).result.json["orders"][0]["instrument"].text.hasPrefix("ETH"))
-      #expect(
-        try deceived(sell + pin, on: "/v1/genesis", exchanged).result.json["orders"][0]["instrument"].text
-          == future.name)
+      for command in [sell, sell + pin] {
+        let result = try deceived(command, on: "/v1/genesis", exchanged).result
+        #expect(result.json["orders"][0]["instrument"].text == future.name, result.summary)
+      }
       let forgeries: [@Sendable (Answer) -> String] = [
         { $0.body.replacing("03000000425443", with: "03000000584254") },
         { $0.body.replacing(#""bytes""#, with: #""b""#) },
@@ -168,16 +168,16 @@ extension NetworkTests {
       }
     }
 
-    @Test func aPinKeepsANodeFromChoosingAPriceOrAHeight() throws {
+    @Test func aNodeCannotChooseAPriceOrAHeight() throws {
       let id = run(order(by: "bob")).json["orders"][0]["id"].text
       let key = ["--key", devnet.keyPath("bob")]
-      let amend = ["order", "amend", id, "--quantity", "0.005"] + key + pin
+      let amend = ["order", "amend", id, "--quantity", "0.005"] + key
       let (low, mark) = (future.low, future.mark)
       let forged = try deceived(amend, on: "/v1/accounts") { $0.body.replacing("\"\(low).0", with: "\"\(mark).0") }
       #expect(forged.result.error.contains("not proven") && !forged.wasSent, forged.result.summary)
       expect(run(amend), 0, "final")
 
-      let delegate = ["key", "delegate", devnet.account("maker2"), "--scope", "cancel", "--blocks", "500"] + key + pin
+      let delegate = ["key", "delegate", devnet.account("maker2"), "--scope", "cancel", "--blocks", "500"] + key
       let stretched = try deceived(delegate, on: "/v1/status") {
         $0.body.replacing(#""height":"#, with: #""height":99"#)
       }
@@ -186,11 +186,11 @@ extension NetworkTests {
       #expect((501...devnet.api(0).height + 500).contains(until))
     }
 
-    @Test func aProvenReceiptCannotBeForgedOrExchanged() throws {
-      let proven = order() + pin + ["--proven"]
+    @Test func aReceiptCannotBeForgedOrExchanged() throws {
+      let proven = order()
       let transfer =
         ["transfer", "--to", devnet.account("bob"), "--amount", "1", "--key", devnet.keyPath("alice")]
-        + ["--client-id", "41", "--proven"] + pin
+        + ["--client-id", "41"]
       let earlier = run(transfer)
       expect(earlier, 0, "final")
       expect(run(transfer), 0, earlier.json["transaction"].text)
@@ -203,6 +203,33 @@ extension NetworkTests {
         JSON.object($0.json.members.filter { $0.key != "fee" }).rendered
       }
       expect(shortened.result, 0, #""fee""#)
+    }
+
+    @Test func theLibraryBelievesNoReceiptWithoutItsProof() async throws {
+      let liar = try RecordingProxy(to: devnet.api(0)) { request, forward in
+        var answer = forward()
+        if request.path.hasPrefix("/v1/transactions") { answer.body.replace(#""proof""#, with: #""other""#) }
+        return answer
+      }
+      defer { liar.stop() }
+      let front = try Nginx(upstream: "unix:" + liar.socket)
+      defer { front.stop() }
+      let honest = try await NodeClient(.url(proxy.url, caFile: proxy.caFile), chainID: devnet.chain)
+      let lying = try await NodeClient(
+        .url(front.url, caFile: front.caFile), chainID: devnet.chain, timeout: .seconds(3))
+      let signed = try Trader(honest, key: TradingKey(file: devnet.keyPath("maker2"))).sign([.lease(seconds: 0)])
+      let receipt = try await honest.send(signed)
+      #expect(try await honest.receipt(of: signed.hash)?.height == receipt.height)
+
+      let calls: [() async throws -> Receipt?] = [
+        { try await lying.send(signed) }, { try await lying.receipt(of: signed.hash) },
+      ]
+      for call in calls {
+        let error = await #expect(throws: NovationError.self) { try await call() }
+        guard case .outcomeUnknown = error else { return _ = Issue.record("\(String(describing: error))") }
+      }
+      #expect(try await lying.send(signed, withProof: false).height == receipt.height)
+      #expect(try await lying.receipt(of: signed.hash, withProof: false)?.height == receipt.height)
     }
   }
 }

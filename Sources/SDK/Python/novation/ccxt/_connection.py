@@ -37,7 +37,7 @@ class Connection:
     @property
     def network(self) -> tuple[object, ...]:
         """The settings that say where requests go."""
-        return (self._nodes, *(self._exchange.options.get(name) for name in ("chainId", "groupKey", "caFile")))
+        return (self._nodes, *map(self._exchange.options.get, ("chainId", "groupKey", "caFile", "proof")))
 
     @property
     def client(self) -> AnyClient:
@@ -103,6 +103,7 @@ class Connection:
             group_key=exchange.options.get("groupKey"),
             ca_file=exchange.options.get("caFile"),
             timeout=self._timeout,
+            proof=exchange.options.get("proof"),
         )
 
     def _signing_key(self) -> Key:

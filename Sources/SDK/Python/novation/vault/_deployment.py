@@ -111,7 +111,7 @@ def _terms(plan: Plan, client: Client, custody: Custody) -> Terms:
     if custody.payment_period <= plan.dispute_period:
         raise InvalidInput(f"the dispute period must be shorter than the payment period of {custody.payment_period} s")
     # A client with a pinned key has verified a proof under it.
-    group_key = client._group_key or client.group_keys().group_key
+    group_key = client._pin.group_key or client.group_keys().group_key
     if group_key is None:
         raise NovationError("the validators have not generated the group key yet")
     _check_overflow_account(client, plan.overflow_account)

@@ -199,7 +199,7 @@ def ledger_of(node: str, chain_id: str) -> Iterator[Ledger]:
     A node can restart under another genesis at any time, and records do not name their chain. So the chain is checked
     at both ends. Otherwise every request would look forged, and the vault would be frozen by mistake.
     """
-    with Client(node, chain_id=chain_id, timeout=_SERVICE_TIMEOUT_SECONDS) as client:
+    with Client(node, chain_id=chain_id, timeout=_SERVICE_TIMEOUT_SECONDS, proof=False) as client:
         yield Ledger(client)
         if client.genesis().chain_id != chain_id:
             raise ReadError(f"the node no longer serves the chain {chain_id}", "wrongChain")

@@ -172,7 +172,7 @@ class Vault:
         network, index = report.terms.network, report.terms.source
         if network.chain_id != self._client.chain_id:
             raise ReadError(f"the vault belongs to the chain {network.chain_id}, not to the client's", "wrongVault")
-        if network.group_key != (self._client._group_key or self._client.group_keys().group_key or "").lower():
+        if network.group_key != (self._client._pin.group_key or self._client.group_keys().group_key or "").lower():
             raise ReadError(f"the vault pays under the group key {network.group_key}, not the network's", "wrongVault")
         sources = Ledger(self._client).custody().sources
         if index >= len(sources) or not is_vault(sources[index]):

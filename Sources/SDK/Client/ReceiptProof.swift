@@ -1,0 +1,98 @@
+// Replaces a node's receipt by what its proof shows.
+
+import APIModel
+import ChainModel
+import ClearingModel
+import Platform
+import Primitives
+import Verifier
+import Wire
+
+struct ReceiptProof {
+  /// These leave the client ID free, and anybody can get them for an imitation of a transaction.
+  private static let rejectionsOfImitations: [RejectionCode] = [
+    .malformed, .badSignature, .wrongChain, .notAuthorized, .unknownAccount, .duplicateClientId,
+  ]
+  /// A client ID is remembered for 211 s, and the two nonces can each be at another end of their window of 210 s. Later, the
+  /// same request is a new one, which an old receipt does not answer.
+  private static let repetitionDelayMax: Int64 = 421 * Duration64.second
+
+  private let claimed: JSONValue
+  private let proven: JSONValue
+  /// The transaction of the receipt, if the proof carries it.
+  private let signed: Transaction?
+
+  /// Throws unless the group has signed this outcome, and it settles what became of its transaction.
+  init(_ claimed: JSONValue, chain: Digest, groupKey: PublicKey) throws {
+    let report = try ProofVerifier(chain: chain, groupKey: groupKey)
+      .verify(Array(JSONText.render(claimed, pretty: false).utf8))
+    guard report.kind == .receipt, let proven = report.values.completedReceipt else {
+      throw NodeError("it is not a receipt")
+    }
+    // Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected.
+    if let code = proven["error"]?["code"]?.string, RejectionCode.ofCopies.map(\.name).contains(code),
+      proven["sealed"]?.object == nil
+    {
+      throw NodeError("a copy was rejected as \(code), but the transaction may have executed before")
+    }
+    self.claimed = claimed
+    self.proven = proven
+    let inclusion = proven["proof"]?["earlierReceipt"] ?? proven["proof"]?["receipt"]
+    signed = inclusion?["signed"]?.string.flatMap { Hex.decode($0) }
+      .flatMap { try? WireReader.decode(Transaction.self, from: $0) }
+  }
+
+  /// For whoever looks a transaction up, and may not know what it asked. Only the payments that the proof shows are in it.
+  func receipt(of hash: Digest) throws -> JSONValue {
+    guard proven["transaction"]?.string == hash.hex else { throw Self.ofAnother }
+    return receipt(claimedPayments: [])
+  }
+
+  /// For the sender. The node's further payments, whose amounts are in the block's events, repeat what is proven to have executed.
+  func receipt(answering sent: Transaction, hash: Digest) throws -> JSONValue {
+    guard proven["transaction"]?.string == hash.hex || isRepeated(by: sent) else { throw Self.ofAnother }
+    return receipt(claimedPayments: claimed["payments"]?.array ?? [])
+  }
+
+  private static var ofAnother: NodeError { NodeError("it is the receipt of another transaction") }
+
+  /// A repeated client ID is answered with the receipt of the first transaction.
+  private func isRepeated(by sent: Transaction) -> Bool {
+    let code = proven["status"] == "rejected" ? proven["error"]?["code"]?.string : nil
+    guard !Self.rejectionsOfImitations.contains(where: { $0.name == code }), sent.clientID != nil, let first = signed
+    else { return false }
+    return first.clientID == sent.clientID && first.account == sent.account && first.mode == sent.mode
+      && first.actions == sent.actions
+      && Nonce.time(of: sent.nonce) <= Nonce.time(of: first.nonce).saturatingAdding(Self.repetitionDelayMax)
+  }
+
+  private func receipt(claimedPayments: [JSONValue]) -> JSONValue {
+    var members = proven.withRules(of: claimed).object ?? [:]
+    guard proven["status"] == "final", let signed else { return .object(members) }
+    let refused = Set((proven["refused"]?.array ?? []).compactMap { $0["action"]?.integer })
+    let payments = signed.actions.indices.compactMap { index -> JSONValue? in
+      guard !refused.contains(Int64(index)) else { return nil }
+      return Self.transfer(at: index, of: signed) ?? claimedPayments.first { $0["action"]?.integer == Int64(index) }
+    }
+    if !payments.isEmpty { members["payments"] = .array(payments) }
+    return .object(members)
+  }
+
+  /// The payment that a recipient would check.
+  private static func transfer(at index: Int, of transaction: Transaction) -> JSONValue? {
+    guard case .transfer(let recipient, let amount) = transaction.actions[index] else { return nil }
+    let payment = PaymentDocument(
+      action: index, kind: .transfer, amount: money(amount),
+      account: transaction.account.hex, recipient: recipient.hex)
+    return .object(JSONValue.members(of: payment))
+  }
+}
+
+extension JSONValue {
+  /// Whether this receipt says only that a transaction is on its way, which no proof can show.
+  var claimsNoOutcome: Bool {
+    let outcome: [JSONValue?] = ["height", "error", "proof", "payments", "withdrawals"].map { self[$0] }
+    return ["accepted", "queued"].contains(self["status"]?.string) && outcome.allSatisfy { $0 ?? .null == .null }
+      && self["orders"] == [] && self["fills"] == []
+  }
+}
