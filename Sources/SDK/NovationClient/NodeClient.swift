@@ -10,7 +10,7 @@ import Primitives
 ///     try await trader.submit([.place(.buy, "0.5", of: "BTC-27MAR26", at: 95_000)])
 ///
 /// Any number of tasks can share it. Its sockets close when the last copy is released. Reads reflect every transaction that
-/// was final before they began. They are the node's word, unless you ask for a proof and check it with `OfflineVerifier`.
+/// was final before they began. A remote node's receipts are verified. All else is its word, unless `OfflineVerifier` checks it.
 public struct NodeClient: Sendable {
   /// Where a node is.
   public struct Address: Sendable {
@@ -39,10 +39,9 @@ public struct NodeClient: Sendable {
   ///
   /// - Parameters:
   ///   - address: Where the node is.
-  ///   - chainID: The network that the node must belong to. Give it for a node that you do not run, which could otherwise
-  ///     have you sign for another network or underlying.
-  ///   - groupKey: The validators' key, from a source that you trust. It checks the sealing key, and the receipts of
-  ///     transactions that are sent `withProof`.
+  ///   - chainID: The network that the node must belong to. By default it is the first that this user has seen at the URL.
+  ///   - groupKey: The validators' key, from a source that you trust. It checks receipts and the sealing key. By default the
+  ///     receipts of a URL are checked under the first key that this user has seen for its network.
   ///   - timeout: How long a call may take, with its retries: 1 to 300 seconds.
   public init(_ address: Address, chainID: String? = nil, groupKey: String? = nil, timeout: Duration = .seconds(30))
     async throws(NovationError)
@@ -51,11 +50,13 @@ public struct NodeClient: Sendable {
     let chain: Digest? = try Self.bytes32(chainID, "chain id")
     let key: PublicKey? = try Self.bytes32(groupKey, "group key")
     self.timeout = timeout
-    api = NodeAPI(client: try Self.client(address), pin: NetworkPin(chain: chain, groupKey: key))
+    var api = NodeAPI(client: try Self.client(address), pin: NetworkPin(chain: chain, groupKey: key))
+    api.remembered = RememberedNetwork()
+    self.api = api
     do throws(CommandFailure) {
       terms = try await NetworkTerms.load(from: api, timeout: timeout)
     } catch {
-      throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.message)
+      throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.description)
     }
     prices = PriceGuard(api: api, terms: terms, timeout: timeout, override: "set the trader's allowsFarPrices")
   }
@@ -89,19 +90,31 @@ public struct NodeClient: Sendable {
     try await read(RequestPath("accounts", Self.id(of: id)).with("proof", withProof ? "true" : nil), Account.init)
   }
 
-  /// The receipt of a transaction, whether it executed or was rejected. Nil if the node has no final one.
-  public func receipt(of transaction: String, withProof: Bool = false) async throws(NovationError) -> Receipt? {
+  /// The receipt of a transaction, whether it executed or was rejected. Nil if the node has no final one. `withProof` is as
+  /// for `send`, and a receipt that is not proven throws `outcomeUnknown`.
+  public func receipt(of transaction: String, withProof: Bool? = nil) async throws(NovationError) -> Receipt? {
+    guard let hash: Digest = try Self.bytes32(transaction, "transaction hash") else { return nil }
+    let (api, wait) = submitter(withProof: withProof)
+    var document: JSONValue
     do throws(NovationError) {
-      return try await read(RequestPath("transactions", transaction).with("proof", withProof ? "true" : nil)) {
-        fields, document throws(MalformedField) in
-        fields.has("height") ? try Receipt(fields, document: document) : nil
-      }
+      document = try await self.document(at: RequestPath("transactions", transaction).with("proof", wait == .proven ? "true" : nil)).json
     } catch {
-      if case .refused("unknown", let reason) = error {
+      if case .refused(let code, let reason) = error, ["unknown", "notCertified"].contains(code) {
         throw .outcomeUnknown(transaction: transaction, reason: reason)
       }
       guard case .refused("notFound", _) = error else { throw error }
       return nil
+    }
+    do throws(CommandFailure) {
+      if wait == .proven { document = try await api.provenReceipt(document, of: hash, timeout: timeout) }
+    } catch {
+      throw .outcomeUnknown(transaction: transaction, reason: error.description)
+    }
+    let fields = DocumentFields(document)
+    do throws(MalformedField) {
+      return fields.has("height") ? try Receipt(fields, document: fields.json) : nil
+    } catch {
+      throw NovationError(error)
     }
   }
 
@@ -113,6 +126,15 @@ public struct NodeClient: Sendable {
   private func read<Value>(_ path: RequestPath, _ make: (DocumentFields, [UInt8]) throws(MalformedField) -> Value)
     async throws(NovationError) -> Value
   {
+    let (json, bytes) = try await document(at: path)
+    do throws(MalformedField) {
+      return try make(DocumentFields(json), bytes)
+    } catch {
+      throw NovationError(error)
+    }
+  }
+
+  private func document(at path: RequestPath) async throws(NovationError) -> (json: JSONValue, bytes: [UInt8]) {
     let target: String = path.with("timeout", String(timeout.components.seconds)).description
     let reply: HTTPReply
     do throws(ClientError) {
@@ -124,11 +146,7 @@ public struct NodeClient: Sendable {
     guard let document: JSONValue = JSONText.parse(JSONValue.self, reply.body) else {
       throw .badResponse("the response is not JSON")
     }
-    do throws(MalformedField) {
-      return try make(DocumentFields(document), reply.body)
-    } catch {
-      throw NovationError(error)
-    }
+    return (document, reply.body)
   }
 
   private static func client(_ address: Address) throws(NovationError) -> HTTPClient {

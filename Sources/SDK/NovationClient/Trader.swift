@@ -67,7 +67,7 @@ public struct Trader: Sendable {
   /// checked again, so that it gets the first receipt.
   @discardableResult
   public func submit(
-    _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
+    _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool? = nil
   ) async throws(NovationError) -> Receipt {
     try await readCustodian(for: actions)
     let parsed = try parse(actions, mode, clientID: clientID)
@@ -84,7 +84,7 @@ public struct Trader: Sendable {
   /// first envelope did arrive, the second call throws `outcomeUnknown` with the first one's hash: ask for that receipt.
   @discardableResult
   public func submitSealed(
-    _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
+    _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool? = nil
   ) async throws(NovationError) -> Receipt {
     guard node.api.pin?.groupKey != nil || node.api.client.endpoint.socketPath.map(SocketListener.isLocalNode) == true
     else {
@@ -99,12 +99,13 @@ public struct Trader: Sendable {
       throw .invalid(error.message)
     }
     if let clientID { node.prices.noteSigned(clientID: clientID, of: accountID) }
+    let (api, wait) = node.submitter(withProof: withProof)
     let submission: NodeAPI.Submission
     do throws(CommandFailure) {
       submission = try await request.submit(
-        through: SealingKeySource(api: node.api, chain: node.terms.chain, groupKey: node.api.pin?.groupKey),
+        through: SealingKeySource(api: api, chain: node.terms.chain, groupKey: node.api.pin?.groupKey),
         signedBy: key.key,
-        wait: withProof ? .proven : .final, timeoutSeconds: node.timeout.components.seconds)
+        wait: wait, timeoutSeconds: node.timeout.components.seconds)
     } catch {
       throw error.code == .unreachable
         ? .unreachable(error.message) : .refused(code: "sealingUnavailable", message: error.message)

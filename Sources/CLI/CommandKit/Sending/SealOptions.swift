@@ -43,7 +43,7 @@ package struct SealOptions: ParsableArguments {
     if !sealed, options.socket.socket != nil, let name: String = options.pin.given {
       throw ValidationError("\(name) needs --sealed or --node.")
     }
-    if queued, options.noWait || options.proven {
+    if queued, options.noWait || options.proven == true {
       throw ValidationError("--queued cannot be used with --no-wait or --proven.")
     }
   }

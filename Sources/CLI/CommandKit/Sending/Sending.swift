@@ -15,24 +15,28 @@ package struct SubmitOptions: ParsableArguments {
   @OptionGroup package var timeout: TimeoutOption
   @OptionGroup package var json: JSONFlag
   @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") package var noWait = false
-  @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") package var proven = false
+  @Flag(
+    inversion: .prefixedNo, exclusivity: .exclusive,
+    help: "Wait for the receipt's proof, and verify it. (default: with --node, and not with a socket)")
+  package var proven: Bool?
   @OptionGroup var farPrice: FarPriceFlag
   @OptionGroup var strictness: StrictFlag
 
   package init() {}
 
   package func validate() throws {
-    if noWait && proven { throw ValidationError("--no-wait and --proven cannot be used together.") }
+    if noWait, proven == true { throw ValidationError("--no-wait and --proven cannot be used together.") }
   }
 
-  package var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
+  /// The API of a remote node makes `proven` of `final` by itself.
+  package var wait: NodeAPI.Wait { noWait ? .accepted : proven == true ? .proven : .final }
 
   /// Whether to check for what looks like a mistake, and to refuse it. Only `--no-strict` skips such checks.
   package var isStrict: Bool { strictness.isStrict }
 
-  /// The node's API, with the pinned group key if there is one.
+  /// The node's API, with the pinned or remembered group key.
   package func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI {
-    var api = try pin.api(socket, isSealed: isSealed)
+    var api = try pin.api(socket, isSealed: isSealed, proven: proven)
     api.suggestsLocalReads = false
     return api
   }
@@ -100,7 +104,7 @@ package struct SubmitOptions: ParsableArguments {
       throw failure
     }
     // PROOF-4: the transaction has executed, and a script that saw a failure might pay again.
-    if proven, result.receipt["proof"]?.object == nil {
+    if proven == true, result.receipt["proof"]?.object == nil {
       let status: String = printable(result.receipt.text("status"))
       let hash: String = printable(result.receipt.text("transaction"))
       Terminal.warn(
