@@ -10,9 +10,9 @@ extension NodeAPI {
   /// An older proof could name a custodian that a quorum has replaced since, perhaps because its key was stolen.
   public static let custodianAgeMax: Int64 = Duration64.minute
 
-  /// The present custodian's key. With a pinned group key it is proven.
+  /// The present custodian's key. With a pinned or remembered group key it is proven.
   public func custodian(timeout: Duration) async throws(CommandFailure) -> PublicKey {
-    guard let pin, let groupKey = pin.groupKey else {
+    guard let pin = try await trustedPin(timeout: timeout), let groupKey = pin.groupKey else {
       let document = try await read(RequestPath("genesis"), timeout: timeout)
       guard let key = PublicKey(hex: document["custodian"]?.string ?? "") else {
         throw Self.failure(.malformed("/v1/genesis lacks custodian"))
