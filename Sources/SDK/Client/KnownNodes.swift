@@ -45,7 +45,8 @@ public struct KnownNodes: Sendable {
     guard let (path, bytes) = try firstContent(of: Self.name(of: chain), or: text) else {
       if offered != nil {
         let place = directory ?? "a home directory"
-        Terminal.error.line("warning: the group key cannot be remembered in \(place): set XDG_DATA_HOME, or pin the key")
+        Terminal.error.line(
+          "warning: the group key cannot be remembered in \(place): set XDG_DATA_HOME, or pin the key")
       }
       return offered
     }

@@ -92,7 +92,9 @@ extension NodeAPI {
   /// An account's open orders. With such a key each of them is proven, but the list may be incomplete.
   public func openOrders(of account: AccountID, timeout: Duration) async throws(CommandFailure) -> [JSONValue] {
     let path: RequestPath = RequestPath("accounts", account.hex)
-    guard try await trustedPin(timeout: timeout)?.groupKey != nil else { return try await read(path, timeout: timeout)["orders"]?.array ?? [] }
+    guard try await trustedPin(timeout: timeout)?.groupKey != nil else {
+      return try await read(path, timeout: timeout)["orders"]?.array ?? []
+    }
     let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
     let report: ProofReport = try await recent(path.with("proof", "true"), .account, chain: chain, timeout: timeout)
     guard report.values["account"]?.string == account.hex else { throw Self.unproven("it concerns another account") }

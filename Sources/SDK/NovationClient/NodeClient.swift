@@ -97,7 +97,9 @@ public struct NodeClient: Sendable {
     let (api, wait) = submitter(withProof: withProof)
     var document: JSONValue
     do throws(NovationError) {
-      document = try await self.document(at: RequestPath("transactions", transaction).with("proof", wait == .proven ? "true" : nil)).json
+      document = try await self.document(
+        at: RequestPath("transactions", transaction).with("proof", wait == .proven ? "true" : nil)
+      ).json
     } catch {
       if case .refused(let code, let reason) = error, ["unknown", "notCertified"].contains(code) {
         throw .outcomeUnknown(transaction: transaction, reason: reason)

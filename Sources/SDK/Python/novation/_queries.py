@@ -46,7 +46,7 @@ class Queries(Session):
 
     @operation
     async def account(self, account: str, *, proof: bool = False, **filters: Unpack[Filters]) -> Account:
-        """With `proof` and a given or remembered key, the holdings are verified. Filters narrow positions and orders."""
+        """With `proof` and a known group key, the holdings are verified. Filters narrow positions and orders."""
         verifier = await self._pin.required_verifier() if proof else None
 
         def read(document: Document) -> Account:

@@ -60,7 +60,7 @@ class Trading:
         self,
         *actions: Action,
         sealed: bool = False,
-        proof: bool = False,
+        proof: bool | None = None,
         best_effort: bool = False,
         client_id: int | None = None,
         lifetime: float | None = None,
@@ -71,7 +71,8 @@ class Trading:
         Raises `Rejected`, `NotSent` or `Unknown` unless the transaction executed.
 
         sealed: encrypts the actions until their place in the chain is fixed. It never falls back to plain text.
-        proof: waits for the receipt's proof, and verifies it if the client has a group key.
+        proof: waits for the receipt's proof, and verifies it. That is the default for a URL. A socket's proof is
+            verified only if the client has a group key.
         best_effort: a rejected action does not undo the others.
         client_id: for three minutes, at most one of the account's transactions with this ID executes. The
             prices of a repetition are not checked again, so that it gets the first receipt.
@@ -306,7 +307,7 @@ class Trading:
         header = self._header(best_effort, client_id, _SEALED_LIFETIME_SECONDS if lifetime is None else lifetime)
         return header.sign([sealed_action(body, key, header.label(key), random_scalar(), random_scalar())])
 
-    async def _submit_sealed(self, seal: Callable[[bytes], Transaction], proof: bool) -> Receipt:
+    async def _submit_sealed(self, seal: Callable[[bytes], Transaction], proof: bool | None) -> Receipt:
         """SEAL-2: if the sealing key changes, seals again, but only to another proven key and only for a short time."""
         key: bytes | None
         try:

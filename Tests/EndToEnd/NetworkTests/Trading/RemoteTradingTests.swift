@@ -148,7 +148,8 @@ extension NetworkTests {
       defer { orphan.stop() }
       expect(run(order(), through: orphan), 3, "status 502")
       let signed = try Sealer(devnet, "alice", instrument: future.name).order(.buy, at: future.mark / 2, sealedTo: nil)
-      expect(devnet.run(["submit", "-", "--no-proven"] + orphan.options, input: Hex.encode(signed.bytes)), 4, "unknown")
+      expect(
+        devnet.run(["submit", "-", "--no-proven"] + orphan.options, input: Hex.encode(signed.bytes)), 4, "unknown")
     }
 
     @Test func aNodeCannotExchangeUnderlyings() throws {

@@ -42,7 +42,8 @@ import Testing
     let node = try Endpoint(url: "https://node.example.org")
     let accepted = await withTaskGroup(of: PublicKey?.self) { tasks in
       for number in UInt64(1)...8 {
-        tasks.addTask { [self] in try? known.groupKey(of: first, offered: PublicKey(words: (number, 0, 0, 0)), by: node) }
+        tasks.addTask { [self] in try? known.groupKey(of: first, offered: PublicKey(words: (number, 0, 0, 0)), by: node)
+        }
       }
       return await tasks.reduce(into: [PublicKey]()) { keys, key in if let key { keys.append(key) } }
     }
