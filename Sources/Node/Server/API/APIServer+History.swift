@@ -244,8 +244,10 @@ extension APIServer {
   /// The receipt's way to the certificate of its height or a later one (PROOF-1). Nil if there is no certificate or no way to it:
   /// a certificate alone proves the block, but not what it did (PROOF-4).
   func receiptProof(_ height: Height, _ index: Int) async throws -> CertificateDocument? {
-    guard let covering = try await proof(of: height) else { return nil }
+    guard await host.waitProven(height, timeout: Self.readTimeout) else { return nil }
     let place = TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index))
+    if let fresh = try await freshProof(of: place) { return fresh }
+    guard let covering = try await proof(of: height) else { return nil }
     guard covering.height > height else { return try await prove(place, covering: covering) }
     return try await offLoop { try await prove(place, covering: covering) }
   }
