@@ -31,7 +31,7 @@ extension NodeAPI {
         hint: "place a limit order with --price instead")
     }
     try MarkDistance.check(best, for: side, in: book, instruments: legs)
-    return Self.marketPrice(side, best: best, protection: protection, tick: max(1, book.price("tick") ?? 1))
+    return Self.marketPrice(side, best: best, protection: protection, in: book, terms: terms)
   }
 
   /// The price of a sealed market order. It comes from the lists of all instruments and all combos, so the requests do not
@@ -55,7 +55,7 @@ extension NodeAPI {
         .failed, "\(name) has no \(side == .buy ? "asks" : "bids")", hint: "place a limit order with --price instead")
     }
     try MarkDistance.check(best, for: side, in: book, instruments: books)
-    return Self.marketPrice(side, best: best, protection: protection, tick: max(1, book.price("tick") ?? 1))
+    return Self.marketPrice(side, best: best, protection: protection, in: book, terms: terms)
   }
 
   /// With `isSealed` it reads all instruments, so that the node does not learn which is meant.
@@ -92,6 +92,16 @@ extension NodeAPI {
     return side == .buy
       ? near.saturatingAdding(rest > 0 ? tick : 0).saturatingAdding(room)
       : near.saturatingAdding(rest < 0 ? -tick : 0).saturatingAdding(-room)
+  }
+
+  /// A combo's order stays at the best price if its protection would reach a price that the combo cannot be worth.
+  private static func marketPrice(_ side: Side, best: Price, protection: Int64, in book: JSONValue, terms: NetworkTerms)
+    -> Price
+  {
+    let tick = max(1, book.price("tick") ?? 1)
+    let limit = marketPrice(side, best: best, protection: protection, tick: tick)
+    let range = PayoffRange(legs: MarketMemory.Listing(book).comboLegs(underlyings: terms.underlyings))
+    return range?.excludes(limit, for: side) == true ? marketPrice(side, best: best, protection: 0, tick: tick) : limit
   }
 
   /// Ids of the open orders of all accounts of an owner.

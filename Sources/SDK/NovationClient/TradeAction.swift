@@ -43,6 +43,8 @@ public struct Quote: Sendable {
 public struct TradeAction: Sendable {
   let document: JSONValue
 
+  init(document: JSONValue) { self.document = document }
+
   private init(_ type: String, _ members: [String: JSONValue?]) {
     document = .object(members.compactMapValues { $0 }.merging(["type": .string(type)]) { $1 })
   }

@@ -70,7 +70,7 @@ public struct Trader: Sendable {
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool? = nil
   ) async throws(NovationError) -> Receipt {
     try await readCustodian(for: actions)
-    let parsed = try parse(actions, mode, clientID: clientID)
+    let parsed = try parse(try await namingCombos(in: actions), mode, clientID: clientID)
     try await checkDeposits(actions)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
@@ -111,6 +111,19 @@ public struct Trader: Sendable {
         ? .unreachable(error.message) : .refused(code: "sealingUnavailable", message: error.message)
     }
     return noting(try submission.executedReceipt(), of: parsed.actions)
+  }
+
+  /// Moves each order by legs into its combo, which is created if it is missing.
+  private func namingCombos(in actions: [TradeAction]) async throws(NovationError) -> [TradeAction] {
+    let directory = ComboDirectory(
+      api: node.api, terms: node.terms, key: key.key, account: accountID, timeout: node.timeout)
+    do throws(CommandFailure) {
+      let named = try await ActionDocument.namingCombos(
+        in: ["actions": .array(actions.map(\.document))], terms: node.terms, directory: directory)
+      return (named["actions"]?.array ?? []).map(TradeAction.init(document:))
+    } catch {
+      throw error.code == .unreachable ? .unreachable(error.message) : .invalid(error.description)
+    }
   }
 
   private func sign(_ parsed: ActionDocument, clientID: UInt64?) throws(NovationError) -> SignedTransaction {

@@ -33,8 +33,7 @@ package enum ReceiptView {
     if !withdrawals.isEmpty { facts.add("withdrawal", withdrawals.joined(separator: ", ")) }
     let combos = (receipt["combos"]?.array ?? []).compactMap(\.string)
     if !combos.isEmpty { facts.add("combo", combos.joined(separator: ", ")) }
-    let legs = (receipt["legs"]?.array ?? []).map { "\($0.text("ratio")) \($0.text("instrument"))" }
-    if !legs.isEmpty { facts.add("legs", legs.joined(separator: ", ")) }
+    facts.add("legs", receipt["legsInWords"]?.string.map(printable))
     facts.add("stopped by", stoppingRules(of: receipt))
     warn(of: receipt, in: &facts)
     for warning in receipt["stopWarnings"]?.array ?? [] {

@@ -43,6 +43,21 @@ struct MarkedPrices: Sendable {
     self.slipTolerance = slipTolerance
   }
 
+  /// Whether a combo order's new price looks as if it were meant for the entered legs, and not for the listed ones.
+  ///
+  /// An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and the
+  /// mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that too, so
+  /// those within a hundredth of the tolerance pass.
+  func isUnturnedAmendment(from former: Price, to price: Price, for side: Side) -> Bool {
+    guard abs(Int128(price) - Int128(mark)) * 100 > tolerance else { return false }
+    let references = [former, mark]
+    let isReversed = references.allSatisfy { $0.signum() * price.signum() < 0 }
+    let isMultiplied = references.allSatisfy {
+      $0.signum() * price.signum() > 0 && 2 * abs(Int128(price)) > 3 * abs(Int128($0))
+    }
+    return isReversed || (isMultiplied && (price > mark) == (side == .buy))
+  }
+
   /// Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing.
   func isFar(_ price: Price, for side: Side) -> Bool {
     loss(at: price, for: side) > tolerance || isSlip(price, for: side)

@@ -52,3 +52,12 @@ struct PayoffRange: Equatable {
     }
   }
 }
+
+extension MarketMemory.Listing {
+  /// Empty for a contract.
+  func comboLegs(underlyings: [UnderlyingTerms]) -> [ComboLeg] {
+    legs.compactMap { leg in
+      InstrumentName.parse(leg.name, underlyings: underlyings).map { ComboLeg(instrument: $0, ratio: leg.ratio) }
+    }
+  }
+}

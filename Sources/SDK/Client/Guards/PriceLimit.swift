@@ -21,6 +21,8 @@ public struct PriceLimit: Sendable {
   let price: Price
   let use: Use
   let isReduceOnly: Bool
+  /// For an amendment, the price that its order has so far.
+  var formerPrice: Price?
 
   /// The contract or combo, unless there are several legs.
   var instrument: InstrumentID? { legs.count == 1 ? legs.first?.instrument : nil }

@@ -60,6 +60,7 @@ struct PriceRule {
 
   func objection(to limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> Objection? {
     let subject = limit.instrument.map(name) ?? "these legs"
+    if let objection = objectionToCombo(in: limit, named: subject) { return objection }
     guard var prices = prices(of: limit) else {
       // The network takes no order without a mark. What is signed outside the books can wait for one.
       guard limit.use == .binding else { return nil }
@@ -94,7 +95,28 @@ struct PriceRule {
     else { return nil }
     // A total is an upper bound of what the order can still take.
     let quantity = amendment.quantity > 0 ? amendment.quantity : order.remaining
-    return PriceLimit(instrument, order.side, amendment.price, .resting(quantity), isReduceOnly: order.isReduceOnly)
+    var limit = PriceLimit(
+      instrument, order.side, amendment.price, .resting(quantity), isReduceOnly: order.isReduceOnly)
+    limit.formerPrice = order.price
+    return limit
+  }
+
+  /// The legs' tolerances add up to more than most spreads are worth, so the mark alone would pass these.
+  private func objectionToCombo(in limit: PriceLimit, named subject: String) -> Objection? {
+    let legs = limit.instrument.flatMap(listing)?.comboLegs(underlyings: underlyings) ?? limit.legs
+    guard let range = PayoffRange(legs: legs) else { return nil }
+    let trade = "\(limit.side == .buy ? "buying" : "selling") \(subject) at \(limit.price.usdText)"
+    if range.excludes(limit.price, for: limit.side) {
+      return Objection(
+        remark: "\(trade) is outside the possible value of the listed legs, which is \(range.text)",
+        advice: "check the signs of the legs and of the price")
+    }
+    guard let former = limit.formerPrice,
+      prices(of: limit)?.isUnturnedAmendment(from: former, to: limit.price, for: limit.side) == true
+    else { return nil }
+    return Objection(
+      remark: "\(trade) would reverse or multiply the order's price of \(former.usdText)",
+      advice: "give the price for the combo's listed legs, as the order shows it")
   }
 
   private func reach(of limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> BookReach? {
