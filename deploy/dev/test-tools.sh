@@ -26,6 +26,7 @@ installed=(
   'litecoind litecoind the swap test skips'
   'openssl openssl the tests that use TLS fail'
   'ssh-agent openssh-client the tests of keys in an agent skip'
+  'sudo sudo the test of the signing commands imitates it'
   'systemd-analyze systemd the tests of the systemd units skip'
   'xz xz-utils the package test cannot run'
 )

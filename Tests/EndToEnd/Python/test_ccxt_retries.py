@@ -94,8 +94,8 @@ class CcxtRetryTests(TwoTraders):
         patiently(self.taker.create_order, symbol, "limit", "sell", 1, 2 * price)
         with self.assertRaisesRegex(ccxt.InvalidOrder, "far from the mark"):
             self.maker.create_order(symbol, "market", "buy", 1)
-        with self.assertWarnsRegex(UserWarning, "far from the mark"):
-            patiently(self.maker.create_order, symbol, "market", "buy", 1, None, {"reduceOnly": True})
+        closed = patiently(self.maker.create_order, symbol, "market", "buy", 1, None, {"reduceOnly": True})
+        self.assertEqual(closed["filled"], 1)
 
     def test_a_refused_order_leaves_its_client_id_free(self) -> None:
         symbol, price = self.contract("-3850-C")

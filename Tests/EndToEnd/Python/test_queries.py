@@ -21,17 +21,17 @@ class QueryTests(unittest.TestCase):
     def test_protection_pulls_quotes_and_history_has_the_fill(self) -> None:
         name, client, account = "ETH-24JUN26-3000-C", self.client, self.maker.account
         protect = n.Protect("ETH", window=3600, quantity=1)
-        quoted = execute(self.maker, protect, n.Lease(3600), n.MassQuote([n.Quote(name, ask=(400, 5))]))
+        quoted = execute(self.maker, protect, n.Lease(3600), n.MassQuote([n.Quote(name, ask=(800, 5))]))
         order = quoted.orders[0].id
         self.assertEqual((client.open_order(order).remaining, client.book_orders(name).asks[0].order), (5, order))
-        traded = execute(self.taker, n.Place.market(client.instrument(name), "buy", 3, 400))
+        traded = execute(self.taker, n.Place.market(client.instrument(name), "buy", 3, 800))
         details = client.account(account, at_least=traded.height).details
         self.assertEqual((details.orders, details.protections[0].is_frozen, bool(details.lease)), ([], True, True))
         self.assertEqual(client.orders(account, min_strike=3000).orders, [client.order(order)])
         self.assertEqual(client.orders(account, min_strike=3001).orders, [])
         self.assertEqual(client.account(account, proof=True, underlying="BTC").holdings.positions, {})
         self.assertEqual(client.pnl(account).positions[0].quantity, -1)
-        self.assertEqual((client.trades(name).trades[0].price, client.ticker(name).last), (400, 400))
+        self.assertEqual((client.trades(name).trades[0].price, client.ticker(name).last), (800, 800))
         self.assertEqual(client.candles(name, "1h", since=datetime(2020, 1, 1, tzinfo=UTC)).candles[0].volume, 1)
         events = until(lambda: client.events(from_=quoted.height, account=account, types=["trade"]).events, "the fill")
         self.assertEqual([(event.order, event.quantity) for event in events], [(order, -1)])
@@ -52,9 +52,9 @@ class QueryTests(unittest.TestCase):
 
     def test_an_amendment_keeps_the_quantity_and_the_total_fill(self) -> None:
         name = "ETH-24JUN26-3000-P"
-        order = execute(self.maker, n.Place(name, "sell", 5, 400)).orders[0].id
-        execute(self.taker, n.Place(name, "buy", 3, 400))
-        execute(self.maker, n.Amend(order=order, price=410))
+        order = execute(self.maker, n.Place(name, "sell", 5, 260)).orders[0].id
+        execute(self.taker, n.Place(name, "buy", 3, 260))
+        execute(self.maker, n.Amend(order=order, price=270))
         self.assertEqual(self.client.open_order(order).remaining, 2)
         self.assertEqual(until(lambda: self.client.open_order(order).total_filled, "the history"), 3)
         self.assertEqual(execute(self.maker, n.Amend(order=order, total=4)).orders[0].remaining, 1)

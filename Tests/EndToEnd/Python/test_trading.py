@@ -163,7 +163,7 @@ class NodeTests(unittest.TestCase):
     def test_no_proven_field_can_be_changed(self) -> None:
         name = "BTC-24JUN26-100000-P"
         execute(self.maker, MassQuote([Quote(name, bid=(5000, "0.1"))]), Place(name, "buy", 1, 5005))
-        receipt = execute(self.alice, Place(name, "sell", "1.05", 5000), sealed=True, proof=True)
+        receipt = execute(self.alice, Place(name, "sell", "1.05", 5000), sealed=True, proof=True, allow_far_price=True)
         proven = self.verifier.receipt(json.loads(json.dumps(receipt.document)), receipt.transaction).value
         self.assertEqual([(fill.price, fill.quantity) for fill in proven.fills], [(5005, 1), (5000, Decimal("0.05"))])
         self.assertEqual(proven.envelope, "opened")
@@ -222,7 +222,7 @@ class NodeTests(unittest.TestCase):
             self.net.client(proxy.url).stream(*topics, **filters) as broken,
         ):
             execute(self.maker, *(Place(name, "sell", 1, price) for price in (9005, 9010)), Place(name, "buy", 2, 50))
-            execute(self.alice, Place(name, "buy", "1.5", 9005))
+            execute(self.alice, Place(name, "buy", "1.5", 9005), allow_far_price=True)
             last = execute(self.maker, Place(name, "buy", 1, 55))
             expected = list(itertools.takewhile(lambda event: event.document["height"] < last.height, whole))
             events = list(itertools.islice(broken, len(expected) + 1))

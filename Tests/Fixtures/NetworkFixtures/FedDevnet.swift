@@ -91,7 +91,10 @@ struct FedDevnet {
   func ask(_ line: String, by trader: String, input: String? = nil) -> Program.Result {
     let parts = trader.components(separatedBy: "/")
     let signer = ["--key", devnet.keyPath(parts[0])] + parts.dropFirst().flatMap { ["--subaccount", $0] }
-    return devnet.ask(line.components(separatedBy: " ") + signer, input: input)
+    // The scenarios test the network's own rules, often at prices that a client would refuse.
+    let hasPrices = ["order place", "combo place", "rfq ", "submit "].contains(where: line.hasPrefix)
+    let override = hasPrices ? ["--allow-far-price"] : []
+    return devnet.ask(line.components(separatedBy: " ") + signer + override, input: input)
   }
 
   @discardableResult func must(_ line: String, by trader: String, input: String? = nil) throws -> String {

@@ -69,7 +69,7 @@ extension NetworkTests {
           order="novation order place --instrument BTC-22APR26-200000-C --quantity 1"
           $order --side sell --price 60000 --key bob
           if $order --side buy --market --key alice; then exit 1; fi
-          $order --side buy --price 60000 --time-in-force ioc --key alice
+          $order --side buy --price 60000 --time-in-force ioc --allow-far-price --key alice
           \(closing.joined(separator: "\n"))
           echo "$(ls "$D"/reports/*/books.journal | wc -l) journals"
           grep -h correction "$D"/reports/*/*

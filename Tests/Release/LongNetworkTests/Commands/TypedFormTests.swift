@@ -101,7 +101,7 @@ extension NetworkTests {
       #expect(devnet.ask(["query", "instrument", name]).json["instrument"]["bestAsk"].text == "900.000000")
       #expect(devnet.place("sell", name, "1", at: "0.2", by: "maker1", ["--allow-far-price"]).code == 0)
       let bid = devnet.place("buy", name, "1", at: "0.1", by: "maker2")
-      #expect(bid.code == 0 && bid.error.contains("warning: prices are in USD"), bid.summary)
+      #expect(bid.code == 0, bid.summary)
     }
 
     @Test func thePriceCalculatorReadsPercentagesAndDurations() {
