@@ -66,8 +66,9 @@ class WithdrawalTests(unittest.TestCase):
         proxy = FaultyProxy(net.socket)
         self.addCleanup(proxy.stop)
         proxy.edits["/v1/genesis"] = replace_custodian
-        client = self.enterContext(Client(proxy.url, group_key=net.group_key, timeout=2))
-        self.assertRaisesRegex(NotSent, "not proven", net.trader("bob", client).submit, Withdraw(20, BANK))
+        for key in (net.group_key, None):
+            client = self.enterContext(Client(proxy.url, group_key=key, proof=False, timeout=2))
+            self.assertRaisesRegex(NotSent, "not proven", net.trader("bob", client).submit, Withdraw(20, BANK))
         self.assertEqual(proxy.transactions, [])
 
     def test_a_new_custodian_is_proven_behind_other_amendments(self) -> None:

@@ -126,14 +126,20 @@ extension PrivateCommand {
         """)
     @Argument(help: "The signed file, or - for standard input.", completion: .file()) var file: String
     @Flag(help: "Record it even if the seat would be short of margin at the last sheet.") var allowShort = false
+    @OptionGroup var prices: OfferPriceCheck
     @OptionGroup var options: PrivateNodeOptions
 
     func run() async throws {
       let input: InputFile = try InputFile(file, limit: Offer.fileBytesMax)
       let node: PrivateNode = try await options.connect()
       let offer: Offer = try Offer(file: input.bytes, name: input.name, terms: node.terms)
+      let state: BookState = try await node.state(of: offer.book)
+      // The market may have moved since the offer. A committed state only restores the wallet, so its prices do not matter.
+      if state.seats.contains(where: { $0.number == offer.seat && $0.sequence < offer.sequence }) {
+        try await prices.check(offer.trade.legs, for: .member, on: node)
+      }
       let recording: MemberWallet.Recording = try node.member(of: offer.book)
-        .record(offer, state: try await node.state(of: offer.book), allowShort: allowShort)
+        .record(offer, state: state, allowShort: allowShort)
       var document: [String: JSONValue] = OfferView(offer: offer, terms: node.terms, instruments: [:]).summary
       document["new"] = .bool(recording.isNew)
       document["marginSurplus"] = recording.surplus.map { .string(WideAmount.plain($0)) } ?? .null

@@ -1,9 +1,9 @@
 """The key to which a withdrawal's destination is encrypted. A node that could name its own would read the details."""
 
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Callable
 from functools import partial
-from typing import Any
+from typing import Protocol, TypeVar
 
 from ._documents import parse
 from ._errors import ProofError, malformed_as
@@ -12,8 +12,7 @@ from ._trees import require
 from ._verifier import Verifier, record_request
 from ._wire import Reader, hex32, tagged
 
-# Makes a request of any node whose answer the function accepts, and gives that function's result.
-Fetch = Callable[[Request, Callable[[bytes], Any]], Awaitable[Any]]
+T = TypeVar("T")
 
 _TOTALS, _AMENDMENTS = 1, 33
 _SINGLETON: bytes = b"\0"
@@ -23,6 +22,12 @@ _LISTING_BYTES: int = 24
 _LISTING_RULE_LAYOUT: str = "7B5qI"
 # An older key could be that of a custodian that a quorum has replaced since, perhaps because it was stolen.
 _AGE_SECONDS_MAX: int = 60
+
+
+class Fetch(Protocol):
+    """Asks the nodes until `read` accepts an answer, and gives its result."""
+
+    async def __call__(self, request: Request, read: Callable[[bytes], T]) -> T: ...
 
 
 class Custodian:
@@ -39,7 +44,6 @@ class Custodian:
 
     async def read(self, chain_id: str, verifier: Verifier | None) -> str:
         """With a verifier, the key is proven."""
-        key: str
         if verifier is None:
             key = await self._fetch(Request("/v1/genesis", {}), _stated_key)
         else:
@@ -49,7 +53,7 @@ class Custodian:
         self._key, self._valid_until = key, time.monotonic() + _AGE_SECONDS_MAX
         return key
 
-    async def _record(self, table: int, read: Callable[[bytes], Any]) -> Any:
+    async def _record(self, table: int, read: Callable[[bytes], T]) -> T:
         return await self._fetch(Request("/v1/records", {"proof": "true"}, record_request(table, _SINGLETON)), read)
 
 

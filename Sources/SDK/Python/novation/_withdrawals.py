@@ -35,7 +35,7 @@ class Withdrawals:
             raise NotSent(f"the custodian's key is not proven: {error}", "unproven") from None
 
     async def read_custodian(self) -> str:
-        return await self._custodian.read(self._client.chain_id, self._client._verifier)
+        return await self._custodian.read(self._client.chain_id, await self._client._pin.required_verifier())
 
     def complete(self, actions: Sequence[Action], encoded: Sequence[bytes], client_id: int | None) -> list[bytes]:
         """The encoded actions, with each withdrawal as it may reach the chain."""
