@@ -40,16 +40,19 @@ public final class PriceGuard: Sendable {
     let request = PricedRequest(actions, of: account)
     let start = ContinuousClock.now
     let patience = reader.rule.onlyReduces(request) ? min(timeout, Self.exitPatience) : timeout
+    // A bracket's levels lie close to the price, so an old mark cannot pass them.
+    let needsFreshMarks = !isSealed && request.triggers.contains { $0.entry != nil }
     do throws(CommandFailure) {
-      try await reader.readMarks(for: request, isSealed: isSealed, unlessSince: start - Self.memorySpan, patience)
-      guard reader.rule.doubts(request) else { return }
+      let oldest = needsFreshMarks ? start : start - Self.memorySpan
+      try await reader.readMarks(for: request, isSealed: isSealed, unlessSince: oldest, patience)
+      guard reader.rule.doubts(request) || objectionToExits(in: request) != nil else { return }
       try await reader.readMarks(for: request, isSealed: isSealed, unlessSince: start, patience)
       if !isSealed { try await reader.readBooks(for: request, patience) }
     } catch {
       if reader.rule.onlyReduces(request) { return }
       throw noting(clientID, in: request, unreadable(error))
     }
-    if let objection = reader.rule.objection(to: request, booksSince: start) {
+    if let objection = reader.rule.objection(to: request, booksSince: start) ?? objectionToExits(in: request) {
       throw noting(clientID, in: request, refusal(objection))
     }
   }
@@ -65,7 +68,8 @@ public final class PriceGuard: Sendable {
       let objection = PriceRule.Objection(remark: "there are no recent marks to check the prices with", advice: advice)
       throw noting(clientID, in: request, refusal(objection))
     }
-    if let objection = rule.objection(to: request, booksSince: .now - Self.offlineBookSpan) {
+    let booksSince = ContinuousClock.now - Self.offlineBookSpan
+    if let objection = rule.objection(to: request, booksSince: booksSince) ?? objectionToExits(in: request) {
       throw noting(clientID, in: request, refusal(objection))
     }
   }
@@ -94,6 +98,13 @@ public final class PriceGuard: Sendable {
   public func note(_ receipt: JSONValue, of actions: [Action], by account: AccountID) {
     let mayBeReduceOnly = PricedRequest(actions, of: account).orders.contains(where: \.reduceOnly)
     reader.remember { $0.noteOrders(receipt["orders"]?.array ?? [], of: account, mayBeReduceOnly: mayBeReduceOnly) }
+  }
+
+  private func objectionToExits(in request: PricedRequest) -> PriceRule.Objection? {
+    request.triggers.compactMap { trigger, entry in
+      let listing = reader.known.contracts.listing(reader.rule.name(trigger.order.instrument))
+      return listing.flatMap(ExitRule.init)?.objection(to: trigger, after: entry)
+    }.first
   }
 
   private func isRepetition(_ clientID: UInt64?, of account: AccountID) -> Bool {

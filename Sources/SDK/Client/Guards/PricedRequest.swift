@@ -10,6 +10,8 @@ struct PricedRequest {
   private(set) var amendments: [AmendOrder] = []
   private(set) var volatilityOrders: [VolatilityOrder] = []
   private(set) var quotes: [Quote] = []
+  /// Each with the order whose fills it closes, if they form a bracket.
+  private(set) var triggers: [(trigger: TriggerOrder, entry: PlaceOrder?)] = []
   /// All new orders, with those of triggers.
   private(set) var orders: [PlaceOrder] = []
 
@@ -18,10 +20,10 @@ struct PricedRequest {
     for action in actions {
       switch action {
       case .place(let order): add(order)
-      case .trigger(let trigger): add(trigger)
+      case .trigger(let trigger): add(trigger, after: nil)
       case .linked(let linked):
         if let order = linked.order { add(order) }
-        for trigger in linked.triggers { add(trigger) }
+        for trigger in linked.triggers { add(trigger, after: linked.kind == .oneTriggersOther ? linked.order : nil) }
       case .placeInVolatility(let wanted):
         volatilityOrders.append(wanted)
         orders.append(wanted.order)
@@ -41,7 +43,8 @@ struct PricedRequest {
     orders.append(order)
   }
 
-  private mutating func add(_ trigger: TriggerOrder) {
+  private mutating func add(_ trigger: TriggerOrder, after entry: PlaceOrder?) {
+    triggers.append((trigger, entry))
     let order = trigger.order
     let isLevelOfContract = trigger.source == .mark || order.instrument.kind == .future
     let use = PriceLimit.Use.triggered(level: isLevelOfContract ? trigger.level : nil)

@@ -549,7 +549,7 @@ extension NetworkTests {
       let order = devnet.place("buy", future.name, "0.01", at: future.low, by: "maker2", ["--post-only"])
       #expect(order.code == 0, order.summary)
       let stop = devnet.place(
-        "sell", future.name, "0.01", at: future.low, by: "maker2", ["--stop", future.low, "--reduce-only"])
+        "sell", future.name, "0.01", at: "30000", by: "maker2", ["--stop", future.low, "--reduce-only"])
       #expect(stop.code == 0, stop.summary)
       let id = order.json["orders"][0]["id"].text
       let hash = order.json["transaction"].text

@@ -90,7 +90,7 @@ extension NetworkTests {
       var result = Program.Result(code: 0, output: "", error: "")
       _ = Moment.wait(every: 1) {
         result = Program.run(["order", "place"] + terms + options)
-        return result.code > 1 || !result.json["fills"].list.isEmpty
+        return (2...4).contains(result.code) || !result.json["fills"].list.isEmpty
       }
       return result
     }

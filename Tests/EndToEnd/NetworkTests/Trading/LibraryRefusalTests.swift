@@ -56,6 +56,23 @@ extension NetworkTests {
       #expect(try await node.events(of: owner).warning == nil)
     }
 
+    @Test func aStopForAnEntryIsReduceOnlyAndMustSaySoWhereTheAccountCannotBeRead() async throws {
+      let maker = try await trader("maker2")
+      let price = try #require(FixedDecimal(String(future.mark - 2_000)))
+      let stop = try TradeAction(
+        json: """
+          {"type": "trigger", "instrument": "\(future.name)", "side": "sell", "quantity": "0.1",
+           "price": "\(future.mark - 6_000)", "trigger": {"when": "atOrBelow", "level": "\(future.mark - 5_000)"}}
+          """)
+      try await maker.submit([.place(.buy, "0.1", of: future.name, at: price), stop])
+      let waiting = devnet.ask(["query", "account", "maker2"]).json["triggers"].list
+      #expect(waiting.map { $0["reduceOnly"] } == [.bool(true)])
+      let unsigned = #expect(throws: NovationError.self) { try maker.sign([stop]) }
+      let unsealed = await #expect(throws: NovationError.self) { try await maker.submitSealed([stop]) }
+      #expect([unsigned, unsealed].allSatisfy { $0?.description.contains("what the trigger is for") == true })
+      try await maker.submit([.cancelAll()])
+    }
+
     @Test func closingAPositionNamesItsStop() async throws {
       let (maker, bob) = try await (trader("maker1"), trader("bob"))
       let mark = try #require(FixedDecimal(String(future.mark)))
@@ -63,7 +80,7 @@ extension NetworkTests {
       #expect(try await bob.submit([.place(.buy, "0.1", of: future.name, at: mark + 100)]).stopWarnings.isEmpty)
       let level = String(future.mark - 5_000)
       let stop = devnet.place(
-        "sell", future.name, "0.1", at: level, by: "bob", node: 0, ["--stop", level, "--reduce-only"])
+        "sell", future.name, "0.1", at: String(future.mark - 6_000), by: "bob", node: 0, ["--stop", level, "--reduce-only"])
       let id = try #require(UInt64(stop.json["orders"][0]["id"].text), stop.summary)
       let closed = try await bob.submit([.place(.sell, "0.1", of: future.name, at: mark - 100)], withProof: true)
       #expect(closed.stopWarnings.map(\.kind) == [.remains] && closed.stopWarnings.first?.orders == [id])

@@ -141,7 +141,7 @@ extension NetworkTests {
         ("alice", "order place --side buy --instrument \(call) --quantity 3.21 --price 7000"),
         ("maker1", "order place --side buy --instrument \(call) --quantity 10 --price 5005 --post-only"),
         ("bob", "order place --side buy --instrument \(high) --quantity 1 --volatility 30%"),
-        ("bob", "order place --side sell --instrument \(future) --quantity 1.234 --price 100000.5 --stop 50000.5"),
+        ("bob", "order place --side sell --instrument \(future) --quantity 1.234 --price 49000.5 --stop 50000.5"),
         ("bob", "combo create --leg \(call):1 --leg \(high):-2 --leg BTC-22APR26-120000-C:1"),
         ("bob", "quote protect --underlying BTC --quantity 12345.678 --delta 1234.567 --vega 123456.789 --trades 1000"),
         ("bob", "lease --span 1h"),

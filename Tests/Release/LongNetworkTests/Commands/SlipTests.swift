@@ -26,7 +26,7 @@ extension NetworkTests {
         #expect(refused.code == 2 && refused.error.contains("1%"), refused.summary)
       }
       let limit = devnet.ask(["quote", "protect", "--underlying", "BTC", "--vega=-1"] + key)
-      #expect(limit.code == 2 && limit.error.contains("--vega must not be negative"), limit.summary)
+      #expect(limit.code == 2 && limit.error.contains("--vega must be above zero"), limit.summary)
       let swapped = ["--bid", "3000", "--bid-quantity", "1", "--ask", "2000", "--ask-quantity", "1"]
       #expect(devnet.ask(["quote", "set", "--instrument", future.name] + swapped + key).code == 2)
       let price = ["price", "--kind", "call", "--forward", "100", "--strike", "100", "--days", "1", "--volatility"]
