@@ -128,7 +128,15 @@ class ExitTests(TwoTraders):
         offer = patiently(*sell)
         self.assertEqual(ids(self.taker.cancel_all_orders(symbol, {"trigger": True})), [stop["id"]])
         self.assertEqual(ids(self.taker.fetch_open_orders(symbol)), [offer["id"]])
-        self.assertRaises(ccxt.BadRequest, self.taker.cancel_orders, [offer["id"]], symbol, {"clientOrderIds": ["1"]})
+
+    def test_ccxt_refuses_an_id_and_a_client_id_that_name_different_orders(self) -> None:
+        symbol, price = self.contract("-2800-C")
+        first, second = (self.offer(symbol, 1, price) for _ in range(2))
+        other = {"clientOrderId": second["clientOrderId"]}
+        self.assertRaises(ccxt.BadRequest, self.maker.cancel_order, first["id"], symbol, other)
+        self.assertRaises(ccxt.BadRequest, self.maker.edit_order, first["id"], symbol, None, None, 0.5, None, other)
+        self.assertRaises(ccxt.BadRequest, self.maker.cancel_orders, [first["id"]], symbol, {"clientOrderIds": ["1"]})
+        self.assertEqual(self.maker.cancel_order(second["id"], symbol, other)["id"], second["id"])
 
     def test_the_command_cancels_the_stops_of_a_selection_only_if_asked(self) -> None:
         symbol, price = self.long("-3850-P")

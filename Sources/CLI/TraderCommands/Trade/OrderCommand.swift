@@ -227,6 +227,9 @@ struct OrderCommand: AsyncParsableCommand {
       if quantity == nil, total == nil, price == nil {
         throw ValidationError("Give --quantity, --price or both. --total can take the place of --quantity.")
       }
+      if seal.sealed, price == nil {
+        throw ValidationError("A sealed amendment needs --price: reading the present one would give the order away.")
+      }
       if quantity != nil, total != nil { throw ValidationError("Give either --quantity or --total.") }
       if let total, total.value <= 0 { throw ValidationError("--total is \(total), but must be above zero.") }
       if let quantity, quantity.value <= 0 {
@@ -244,10 +247,7 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     private func presentPrice() async throws -> Price {
-      if seal.sealed {
-        Terminal.warn("without --price, the account is read first, so the node can guess that this is an amendment")
-      }
-      let orders: [JSONValue] = try await signing.submit.api(isSealed: seal.sealed)
+      let orders: [JSONValue] = try await signing.submit.api()
         .openOrders(of: try signing.account(), timeout: signing.duration)
       let order = orders.first {
         id.map { String($0) } == $0.text("id") || clientId != nil && clientId.map { String($0) } == $0.text("clientId")

@@ -80,7 +80,8 @@ extension NetworkTests {
       #expect(try await bob.submit([.place(.buy, "0.1", of: future.name, at: mark + 100)]).stopWarnings.isEmpty)
       let level = String(future.mark - 5_000)
       let stop = devnet.place(
-        "sell", future.name, "0.1", at: String(future.mark - 6_000), by: "bob", node: 0, ["--stop", level, "--reduce-only"])
+        "sell", future.name, "0.1", at: String(future.mark - 6_000), by: "bob", node: 0,
+        ["--stop", level, "--reduce-only"])
       let id = try #require(UInt64(stop.json["orders"][0]["id"].text), stop.summary)
       let closed = try await bob.submit([.place(.sell, "0.1", of: future.name, at: mark - 100)], withProof: true)
       #expect(closed.stopWarnings.map(\.kind) == [.remains] && closed.stopWarnings.first?.orders == [id])

@@ -79,7 +79,7 @@ class Batches(Orders):
         rows = _arguments_of(orders, None, ("id", "clientOrderId", "symbol", "params"))
         given = [order_params(row["params"], self.options, "clientOrderId", "trigger", "stop") for row in rows]
         return await self._cancel_all(
-            [self._reference(row["id"], {**row, **own}) for row, own in zip(rows, given, strict=True)]
+            [await self._one_order(row["id"], {**row, **own}) for row, own in zip(rows, given, strict=True)]
         )
 
     async def _create_all(self, requests: list[OrderRequest]) -> dict[int, Structure]:

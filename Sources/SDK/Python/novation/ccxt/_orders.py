@@ -112,7 +112,8 @@ class Orders(AccountData):
     @operation
     async def cancel_order(self, id: str | None, symbol: str | None = None, params: Params = None) -> Structure:
         """Raises `OrderNotFound` if the order is no longer open. Then `fetch_order` says whether it was filled."""
-        order, client_id = self._reference(id, order_params(params, self.options, "clientOrderId", "trigger", "stop"))
+        given = order_params(params, self.options, "clientOrderId", "trigger", "stop")
+        order, client_id = await self._one_order(id, given)
         if symbol is not None:
             order_instrument_of(symbol)
         may_arrive = self._unsettled.may_still_execute(client_id)
@@ -269,7 +270,7 @@ class Orders(AccountData):
     ) -> Amend | Overtaken:
         if amount is None and price is None:
             raise ccxt.ArgumentsRequired("novation editOrder() needs an amount or a price")
-        reference = self._reference(id, given)
+        reference = await self._one_order(id, given)
         try:
             order = await self._find_order(*reference, symbol)
             _check_amendable(order, kind, side)
@@ -296,6 +297,15 @@ class Orders(AccountData):
         # replaced under an earlier version.
         filled = order.filled if resting.total_filled is None else resting.total_filled
         return replace(amendment, total=total - max(Decimal(0), filled - resting.filled))
+
+    async def _one_order(self, order: object, given: Mapping[str, Any]) -> tuple[int | None, int | None]:
+        """As `_reference`, for a call that changes the order. An ID and a client ID must name the same one."""
+        number, client_id = self._reference(order, given)
+        if client_id is not None and order not in (None, ""):
+            found = await self._look_up_if_possible(client_id)
+            if found and str(found.id) != str(order):
+                raise ccxt.BadRequest(f"novation this clientOrderId belongs to order {found.id}, and not to {order}")
+        return number, client_id
 
     async def _look_up_if_possible(self, client_id: int | None) -> AccountOrder | None:
         with suppress(NovationError, ccxt.BaseError):
