@@ -4,16 +4,16 @@
 // or at infinity. For example, "+1 put at 100,000, -1 put at 98,000" pays 2,000 up to 98,000 and nothing from 100,000 on.
 // Different expiries settle at different prices, so their ranges add up. A calendar spread of calls or futures thus has no bounds.
 
-import ClearingModel
-import Primitives
+package import ClearingModel
+package import Primitives
 
-struct PayoffRange: Equatable {
+package struct PayoffRange {
   /// In 1e-6 USD for one contract of the combo. Nil where there is no bound.
-  private(set) var lowest: Price? = 0
-  private(set) var highest: Price? = 0
+  private var lowest: Price? = 0
+  private var highest: Price? = 0
 
   /// Nil unless the legs are those of a valid combo.
-  init?(legs: [ComboLeg]) {
+  package init?(legs: [ComboLeg]) {
     guard ComboLeg.fault(in: legs) == nil else { return nil }
     // Ratios and strikes are bounded, so nothing below can overflow.
     for expiry in Dictionary(grouping: legs, by: \.instrument.expiry).values {
@@ -27,14 +27,14 @@ struct PayoffRange: Equatable {
   /// Whether the price is a certain loss for this side, or has a sign that the combo's value never has. The latter means
   /// that its sender takes the legs for their opposite. Any other low bid or high ask costs nothing, and makers quote such
   /// prices around a combo whose value is near a bound.
-  func excludes(_ price: Price, for side: Side) -> Bool {
+  package func excludes(_ price: Price, for side: Side) -> Bool {
     if let highest, price > highest { return side == .buy || (highest <= 0 && price > 0) }
     if let lowest, price < lowest { return side == .sell || (lowest >= 0 && price < 0) }
     return false
   }
 
   /// Such as "from 0 to 2000".
-  var text: String {
+  package var text: String {
     switch (lowest, highest) {
     case (let lowest?, let highest?):
       lowest == highest ? "exactly \(lowest.usdText)" : "from \(lowest.usdText) to \(highest.usdText)"
