@@ -56,6 +56,7 @@ public struct Trader: Sendable {
   {
     let parsed = try parse(actions, mode, clientID: clientID)
     do throws(CommandFailure) {
+      try parsed.requireDecidedTriggers(because: "`sign` cannot read the account")
       try prices?.checkFromMemory(parsed.actions, of: accountID, clientID: clientID, advice: "call `check` first")
     } catch {
       throw .invalid(error.description)
@@ -70,7 +71,8 @@ public struct Trader: Sendable {
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool? = nil
   ) async throws(NovationError) -> Receipt {
     try await readCustodian(for: actions)
-    let parsed = try parse(try await namingCombos(in: actions), mode, clientID: clientID)
+    let entered = try parse(try await namingCombos(in: actions), mode, clientID: clientID)
+    let parsed = try await withExitDefaults(entered, isSealed: false)
     try await checkDeposits(actions)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
@@ -90,7 +92,7 @@ public struct Trader: Sendable {
     else {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
-    let parsed: ActionDocument = try parse(actions, mode)
+    let parsed = try await withExitDefaults(try parse(actions, mode), isSealed: true)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: true)
     let request: SealedRequest
     do throws(CommandFailure) {
@@ -136,6 +138,16 @@ public struct Trader: Sendable {
 
   /// Nil if prices are not to be checked.
   private var prices: PriceGuard? { isStrict && !allowsFarPrices ? node.prices : nil }
+
+  private func withExitDefaults(_ parsed: ActionDocument, isSealed: Bool) async throws(NovationError) -> ActionDocument
+  {
+    do throws(CommandFailure) {
+      return try await parsed.withExitDefaults(
+        of: accountID, at: node.api, terms: node.terms, isSealed: isSealed, timeout: node.timeout)
+    } catch {
+      throw error.code == .unreachable ? .unreachable(error.description) : .invalid(error.description)
+    }
+  }
 
   private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool) async throws(NovationError) {
     do throws(CommandFailure) {
