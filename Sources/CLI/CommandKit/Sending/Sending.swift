@@ -45,6 +45,11 @@ package struct SubmitOptions: ParsableArguments {
     try await NetworkTerms.load(from: api(isSealed: isSealed), timeout: timeout.timeout.duration)
   }
 
+  /// Nil if an option skips the check of prices.
+  package func priceGuard(_ terms: NetworkTerms) -> PriceGuard? {
+    farPrice.priceGuard(strictness, at: socket.api, terms: terms, timeout: timeout.timeout.duration)
+  }
+
   package func submit(_ transaction: SignedTransaction, isFirstAttempt: Bool = false) async throws(CommandFailure)
     -> NodeAPI.Submission
   {
@@ -65,8 +70,7 @@ package struct SubmitOptions: ParsableArguments {
         Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
     }
     let principal = account ?? AccountID(key.publicKey)
-    try await farPrice.priceGuard(strictness, at: socket.api, terms: terms, timeout: timeout.timeout.duration)?
-      .check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true)
+    try await priceGuard(terms)?.check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true)
     if let seal, seal.sealed {
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)

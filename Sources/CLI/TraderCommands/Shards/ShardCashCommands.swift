@@ -110,11 +110,16 @@ extension ShardCommand {
       }
 
       func run() async throws {
+        let terms: NetworkTerms = try await target.signing.terms()
         // A shard numbers its instruments as its anchor does.
-        try await target.send { terms in
-          .reduce(
-            try terms.instrument(instrument), quantity: side == .buy ? quantity.value : -quantity.value,
-            price: price.value)
+        let id: InstrumentID = try terms.instrument(instrument)
+        // The anchor has the marks but not the shard's book, so the limit is checked as that of an order that rests.
+        let order = PlaceOrder(
+          instrument: id, side: side == .buy ? .buy : .sell, quantity: quantity.value, price: price.value)
+        try await target.signing.submit.priceGuard(terms)?
+          .check([.place(order)], of: try target.signing.account(), clientID: nil, isSealed: false)
+        try await target.send { _ in
+          .reduce(id, quantity: side == .buy ? quantity.value : -quantity.value, price: price.value)
         }
       }
     }

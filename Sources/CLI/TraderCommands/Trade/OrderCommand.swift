@@ -29,8 +29,7 @@ struct OrderCommand: AsyncParsableCommand {
         position is closed. --protection gives it a fixed limit instead, and any rest is then cancelled. \
         A market order that does not fill completely exits with 5.
 
-        A price that looks mistyped is refused at a prompt or with --strict, and otherwise sent with a warning. \
-        --allow-far-price skips the check.
+        A price that looks mistyped is refused. --allow-far-price sends it.
         """
     )
 

@@ -34,7 +34,9 @@ extension NetworkTests {
       #expect(instrument.isOpen && instrument.bestAsk == mark + 100 && instrument.contract.kind == .future)
       #expect(try await node.instruments().map(\.contract).contains(instrument.contract))
 
-      let signed = try taker.sign([.place(.buy, "0.2", of: future, at: mark + 200, timeInForce: .fillOrKill)])
+      let order: TradeAction = .place(.buy, "0.2", of: future, at: mark + 200, timeInForce: .fillOrKill)
+      try await taker.check([order])
+      let signed = try taker.sign([order])
       let answer = try await node.send(signed, withProof: true)
       let proven = try verifier().receipt(of: signed.hash, in: answer.document)
       let fill = try #require(proven.value.fills.first)

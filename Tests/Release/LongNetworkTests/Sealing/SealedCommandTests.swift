@@ -92,10 +92,10 @@ extension NetworkTests {
         ["combo", "create", "--leg", legs[0] + ":1", "--leg", legs[1] + ":-1", "--key", devnet.keyPath("bob")])
       let combo = made.json["combos"][0].text
       #expect(devnet.place("sell", future.name, "1", at: String(future.mark), by: "maker1").code == 0)
-      #expect(devnet.place("sell", combo, "1", at: "500", by: "maker1").code == 0)
+      #expect(devnet.place("sell", combo, "1", at: "500", by: "maker1", ["--allow-far-price"]).code == 0)
 
       let terms = ["/v1/genesis", "/v1/certificates/latest"]
-      let marks = ["/v1/instruments", "/v1/combos", "/v1/oracle"]
+      let marks = ["/v1/accounts/" + devnet.account("alice"), "/v1/instruments", "/v1/combos", "/v1/oracle"]
       let common = terms + marks + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
       let lists = terms + ["/v1/instruments", "/v1/combos"]
       let cases: [(arguments: [String], before: [String], fills: Bool)] = [
@@ -141,7 +141,7 @@ extension NetworkTests {
       }
       defer { proxy.stop() }
       var seen: Set<[String]> = []
-      for arguments in [resting, order("sell", "ETH-27MAR26", "--price", "7"), ["cancel", "--all"]] {
+      for arguments in [resting, order("sell", "ETH-27MAR26", "--price", "7000"), ["cancel", "--all"]] {
         #expect(through(proxy, arguments).code == 1)
         let requests = proxy.takeRequests()
         #expect(requests.count { $0.method == "POST" } == 1)
