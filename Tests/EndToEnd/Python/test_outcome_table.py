@@ -1,4 +1,7 @@
-"""ANSWER-3: the table of outcomes, against both clients. OutcomeTableTests runs it against Swift and the command."""
+"""ANSWER-3: the table of outcomes, against both clients. OutcomeTableTests runs it against Swift and the command.
+
+Its receipts are made up, so they are taken without a proof, as on a socket.
+"""
 
 import asyncio
 import inspect
@@ -54,8 +57,8 @@ class OutcomeTableTests(unittest.IsolatedAsyncioTestCase):
                     self.subTest(row["reply"], status=status),
                     patch.object(Handler, "do_POST", autospec=True, side_effect=answer),
                 ):
-                    new = await outcome(partial(trader.submit, Cancel(label=1), **options))
-                    resent = await outcome(partial(client.send, Transaction(self.proxy.transactions[-1])))
+                    new = await outcome(partial(trader.submit, Cancel(label=1), proof=False, **options))
+                    resent = await outcome(partial(client.send, Transaction(self.proxy.transactions[-1]), proof=False))
                     self.assertEqual((new, resent), (row["new"], row["resent"]))
 
     async def test_the_blocking_client(self) -> None:
