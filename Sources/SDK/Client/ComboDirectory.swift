@@ -82,7 +82,7 @@ public struct ComboDirectory {
 
   /// A combo's legs never change and its number is never used again, so the proof can be of any age.
   private func verify(_ combo: InstrumentID, has legs: [ComboLeg]) async throws(CommandFailure) {
-    guard let groupKey = api.pin?.groupKey else { return }
+    guard let groupKey = try await api.trustedPin(timeout: timeout)?.groupKey else { return }
     let name = RecordName(Self.combosTable, combo)
     let records = try await api.certifiedRecords([name], timeout: timeout)
     guard (try? records.verify(chain: terms.chain, groupKey: groupKey)) != nil,

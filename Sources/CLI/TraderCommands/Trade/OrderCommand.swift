@@ -170,7 +170,7 @@ struct OrderCommand: AsyncParsableCommand {
       var shortfall: CommandFailure?
       let adding = { (receipt: JSONValue) async -> [String: JSONValue] in
         if tradesAtMarket { shortfall = MarketOptions.shortfall(in: receipt) }
-        return receipt["proof"]?.object == nil ? note.merging(await legFacts()) { $1 } : [:]
+        return note.merging(await legFacts()) { $1 }
       }
       try await signing.send(with: key, seal: seal, adding: adding) { terms in
         let instrument = try terms.instrument(instrument)

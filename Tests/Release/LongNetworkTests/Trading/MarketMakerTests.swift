@@ -23,7 +23,7 @@ extension NetworkTests {
 
       let maker = try MarketMaker(options + ["--chain", devnet.chain, "--spread", "0.1"])
       func ask(_ arguments: [String]) -> JSON {
-        Program.run(arguments + ["--node", devnet.url(0), "--json"]).json
+        Program.run(arguments + ["--node", devnet.url(0), "--json"], home: devnet.folder.directory).json
       }
       func orders() -> [JSON] { ask(["query", "account", devnet.account("maker1")])["orders"].list }
       var bought = ""
