@@ -52,6 +52,7 @@ public struct NodeClient: Sendable {
     self.timeout = timeout
     var api = NodeAPI(client: try Self.client(address), pin: NetworkPin(chain: chain, groupKey: key))
     api.remembered = RememberedNetwork()
+    api.releaseCheck = ReleaseCheck()
     self.api = api
     do throws(CommandFailure) {
       terms = try await NetworkTerms.load(from: api, timeout: timeout)
@@ -165,7 +166,7 @@ public struct NodeClient: Sendable {
     return HTTPClient(endpoint, trustRoots: roots)
   }
 
-  /// Nodes up to 0.3.0 know no addresses. Any other text is left for the node to check.
+  /// A mistyped address is refused here. Any other text is left for the node to check.
   static func id(of account: String) throws(NovationError) -> String {
     AccountID.resemblesAddress(account) ? try AccountID(argument: account).hex : account
   }

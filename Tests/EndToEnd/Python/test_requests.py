@@ -38,6 +38,7 @@ class FilterTests(unittest.TestCase):
     def test_a_parameter_without_effect_is_refused(self) -> None:
         self.assertRaisesRegex(InvalidInput, '"depth"', self.client.instruments, underlying="ETH", depth=1)
         self.assertRaisesRegex(InvalidInput, '"underlying"', self.client.stream, "blocks", underlying="BTC")
+        self.assertRaisesRegex(InvalidInput, "give None", self.client.instruments, underlying="")
 
     def test_a_node_may_be_one_release_older_and_no_more(self) -> None:
         major, minor, _ = map(int, self.client.status().version.split("."))

@@ -40,6 +40,7 @@ package struct PinOptions: ParsableArguments {
   package func api(_ node: SocketOption, isSealed: Bool = false, proven: Bool? = nil) throws(CommandFailure) -> NodeAPI
   {
     var api = NodeAPI(client: node.api.client, pin: try pin(usesEnvironment: isSealed || node.socket == nil))
+    api.releaseCheck = node.api.releaseCheck
     guard node.socket == nil else { return api }
     api.provesReceipts = proven != false
     api.remembered = Self.remembered

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 
-from ._errors import InvalidInput, warn
+from ._errors import InvalidInput
 
 Parameter = str | int | Decimal | date | Sequence[str | int | Decimal | date] | None
 
@@ -17,7 +17,7 @@ def query_of(parameters: Mapping[str, Parameter]) -> dict[str, str]:
         if value is not None:
             key, text = _key(name), _text(name, value)
             if not text.strip(", "):
-                warn(f"{name} is empty, which may select everything: give None to leave it out")
+                raise InvalidInput(f"{name} is empty, which may select everything: give None to leave it out")
             if query.setdefault(key, text) != text:
                 raise InvalidInput(f"{key} is given in two spellings, with different values")
     return query

@@ -8,7 +8,8 @@ import Testing
 extension NetworkTests {
   @Suite(.serialized, .devnet) struct OldNodeTests {
     @Test(arguments: [(1, true), (2, false)]) func onlyOneReleaseMayLieBetween(age: Int, isServed: Bool) async throws {
-      let node = try Devnet.current().api(0)
+      let devnet = try Devnet.current()
+      let node = devnet.api(0)
       let own = node.status["version"].text
       let numbers = own.split(separator: ".").compactMap { Int($0) }
       try #require(numbers.count == 3, "\(own)")
@@ -23,6 +24,8 @@ extension NetworkTests {
 
       let result = Program.run(["query", "oracle", "--socket", proxy.socket])
       #expect(result.code == (isServed ? 0 : 1) && result.error.contains(complaint) != isServed, result.summary)
+      let signed = Program.run(["cancel", "--all", "--key", devnet.keyPath("alice"), "--socket", proxy.socket])
+      #expect(signed.error.contains(complaint) != isServed, signed.summary)
       do {
         _ = try await NodeClient(.socket(proxy.socket))
         #expect(isServed)
