@@ -84,6 +84,27 @@ extension NetworkTests {
       try succeed(devnet.ask("\(deposit) \(bot) --no-strict".components(separatedBy: " ")))
     }
 
+    @Test func aMemberRecordsNoTradeThatIsFarFromTheMark() throws {
+      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let future = try devnet.future()
+      func run(_ command: String) -> Program.Result { devnet.ask(["private"] + command.components(separatedBy: " ")) }
+      let member = "--wallet \(devnet.folder.path("bob"))"
+      let (offer, signed) = (devnet.folder.path("offer"), devnet.folder.path("signed"))
+      let cheapSale = "--leg \(future.name):0.01 --price \(future.mark / 10) --allow-far-price"
+      for command in [
+        "create 0 --member bob --series \(future.name) --key authority", "admit 0 --client alice --key bob",
+        "deposit 0 --amount 50000 --key alice",
+        "offer 0 --client alice \(cheapSale) --out \(offer) --key bob \(member)",
+        "sign \(offer) --yes --out \(signed) --key alice --wallet \(devnet.folder.path("alice"))",
+      ] {
+        try succeed(run(command))
+      }
+      let refused = run("record \(signed) \(member)")
+      #expect(refused.code == 1 && refused.error.contains("--allow-far-price"), refused.summary)
+      try succeed(run("record \(signed) \(member) --allow-far-price"))
+    }
+
     private func encryptsToASuccessor(_ withdraw: [String], _ devnet: Devnet) throws {
       let successor = devnet.account("maker2")
       try succeed(
