@@ -132,10 +132,9 @@ class SpreadTests(unittest.TestCase):
     def test_several_quotes_need_a_quantity_and_the_best_is_used_first(self) -> None:
         future = "BTC-24JUN26"
         mark = self.mark({future: 1})
-        dear, cheap, bid = (
-            self.maker.firm_quote(self.bob.account, future, side, "0.2", mark + more, lifetime=180)
-            for side, more in (("sell", 20), ("sell", 10), ("buy", 0))
-        )
+        dear = self.maker.firm_quote(self.bob.account, future, "sell", "0.2", mark + 20, lifetime=180)
+        cheap = self.maker.firm_quote(self.bob.account, future, "sell", "0.2", mark + 10, lifetime=180)
+        bid = self.maker.firm_quote(self.bob.account, future, "buy", "0.2", mark, lifetime=180)
         for action, says in [
             (n.Negotiate([dear, cheap]), "2 quotes need a quantity"),
             (n.Negotiate([(dear, "0.1"), cheap]), "2 quotes need a quantity"),
