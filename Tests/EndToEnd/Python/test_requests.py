@@ -61,7 +61,7 @@ class FilterTests(unittest.TestCase):
     def test_an_underlying_that_was_added_since_connecting_is_found(self) -> None:
         proxy = self.proxy()
         proxy.edits["/v1/genesis"] = lambda genesis: genesis.update(underlyings=["BTC"])
-        with Client(proxy.url, timeout=PATIENCE) as client:
+        with Client(proxy.url, timeout=PATIENCE, proof=False) as client:
             self.assertRaisesRegex(InvalidInput, "not an underlying", client.instrument, "ETH-22APR26")
             proxy.edits.clear()
             self.assertEqual(client.instrument("ETH-22APR26").underlying, client.underlyings[1])
