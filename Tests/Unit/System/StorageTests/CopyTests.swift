@@ -38,8 +38,9 @@ import Wire
     try store.prune(below: 10, limit: 10)
     let whole = scratch.path + "/whole"
     try store.copy(to: whole)
+    try open("whole").prune(below: first, limit: 1000)
+    // Like the copy, it now reads the index entries that wait from the blocks that are left (STORE-4).
     let pruned = try open("whole")
-    try pruned.prune(below: first, limit: 1000)
     let size = try store.copySize(blocksFrom: first)
     try store.copy(to: scratch.path + "/part", blocksFrom: first)
     let part = try open("part")

@@ -265,10 +265,15 @@ import Testing
   @Test func aPrunedLedgerWithRepeatedTransactionsVerifies() throws {
     let store = try open()
     for height in 0..<6 as Range<Height> {
-      try store.commit(
-        LedgerCommit(blocks: [storedBlock(height, transactions: [digest(1), digest(Int(height) + 50)])]))
+      var block = storedBlock(height, transactions: [digest(1), digest(Int(height) + 50)])
+      // STORE-4: after 64 MiB of blocks, no index entry waits any more.
+      if height == 5 { block.batches = [[UInt8](repeating: 0, count: 64 << 20)] }
+      try store.commit(LedgerCommit(blocks: [block]))
     }
     #expect(try store.verify().transactions == 7)
+    try store.copy(to: scratch.path + "/part", blocksFrom: 3)
+    let part = try LMDBStore(path: scratch.path + "/part", chain: digest(0))
+    #expect(try part.place(of: digest(1)) == nil && part.place(of: digest(53))?.height == 3)
     try store.prune(below: 3, limit: 9)
     let found = try store.verify()
     #expect(found.blocks == 3 && found.firstHeight == 3 && found.transactions == 3)
