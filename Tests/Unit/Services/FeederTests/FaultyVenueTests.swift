@@ -104,8 +104,11 @@ import Feeder
     var market = try OptionMarket.calm()
     market.conduct = [.deribit: .limited, .okx: .limited, .bybit: .price(factor)]
     market.run(seconds: 45)
-    #expect(Set(misses(in: market, levels: 0.6...0.6)).isSubset(of: [360]))
-    #expect(market.fault(of: "bybit-chain") == (abs(factor - 1) < 0.01 ? nil : .outlier))
+    if abs(factor - 1) < 0.01 {
+      #expect(Set(misses(in: market, levels: 0.6...0.6)).isSubset(of: [360]) && market.fault(of: "bybit-chain") == nil)
+    } else {
+      #expect(market.surfaces.isEmpty && market.fault(of: "bybit-chain") == .outlier)
+    }
   }
 
   @Test func aVenueWithoutAnIndexCannotShiftTheForwardsEither() throws {
