@@ -57,6 +57,15 @@ extension NetworkTests {
       return (run(arguments, through: front), liar.takeRequests().contains { $0.path == "/v1/transactions" })
     }
 
+    private func isUnknown(_ call: () async throws -> Void) async -> Bool {
+      do {
+        try await call()
+      } catch {
+        if case .outcomeUnknown? = error as? NovationError { return true }
+      }
+      return false
+    }
+
     @Test func ordersTradeAndAreStreamed() throws {
       let watcher = try Program.process(["trades", "--watch", "--count", "1", "--json"] + proxy.options)
       let output = Pipe()
@@ -220,17 +229,15 @@ extension NetworkTests {
         .url(front.url, caFile: front.caFile), chainID: devnet.chain, timeout: .seconds(3))
       let signed = try Trader(honest, key: TradingKey(file: devnet.keyPath("maker2"))).sign([.lease(seconds: 0)])
       let receipt = try await honest.send(signed)
-      #expect(try await honest.receipt(of: signed.hash)?.height == receipt.height)
+      let found = try await honest.receipt(of: signed.hash)
+      #expect(found?.height == receipt.height)
 
-      let calls: [() async throws -> Receipt?] = [
-        { try await lying.send(signed) }, { try await lying.receipt(of: signed.hash) },
-      ]
-      for call in calls {
-        let error = await #expect(throws: NovationError.self) { try await call() }
-        guard case .outcomeUnknown = error else { return _ = Issue.record("\(String(describing: error))") }
-      }
-      #expect(try await lying.send(signed, withProof: false).height == receipt.height)
-      #expect(try await lying.receipt(of: signed.hash, withProof: false)?.height == receipt.height)
+      let sent = await isUnknown { _ = try await lying.send(signed) }
+      let lookedUp = await isUnknown { _ = try await lying.receipt(of: signed.hash) }
+      #expect(sent && lookedUp)
+      let answered = try await lying.send(signed, withProof: false)
+      let stored = try await lying.receipt(of: signed.hash, withProof: false)
+      #expect(answered.height == receipt.height && stored?.height == receipt.height)
     }
   }
 }
