@@ -100,7 +100,7 @@ class CcxtWatchTests(Watchers):
         symbol, price = self.contract("-2100-P")
         order = self.offer(symbol, 1, price + 1)
         stopped = self.maker.fetch_order(order["id"])["timestamp"] + 1
-        self.take(symbol, 1)
+        patiently(self.taker.create_order, symbol, "market", "buy", 1, None, {"allowFarPrice": True})
         for has_new_updates in (True, False):
             exchange = self.exchange(newUpdates=has_new_updates)
             # Watching the balance first must not fix the start of the orders.
