@@ -9,12 +9,13 @@ from typing import Any
 
 import httpx
 from local_network import PATIENCE, Devnet, execute, until
-from novation import Negotiate
+from novation import Negotiate, Place
 
 FUTURE = "BTC-25MAR26"
 CALL, PUT = f"{FUTURE}-100000-C", f"{FUTURE}-100000-P"
 # So far from the money that its mark has no time value, from which a volatility could be implied.
 WING = f"{FUTURE}-104000-C"
+WING_ASK = 300
 # A round of prices comes every second, and takes the market clock this many seconds on.
 CLOCK_RATE = 60
 
@@ -49,6 +50,7 @@ class ExpiryFigureTests(unittest.TestCase):
         price = max(1, round(mark))
         quote = self.seller.firm_quote(self.buyer.account, CALL, "sell", 10, price, lifetime=120, allow_far_price=True)
         execute(self.buyer, Negotiate([quote]), allow_far_price=True)
+        execute(self.seller, Place(WING, "sell", 1, WING_ASK), allow_far_price=True)
 
         greeks, expiry, page = until(self.shown_in_one_round, "the settlement window")
         self.assertEqual(Decimal(expiry["forward"]), greeks[FUTURE].forward)
@@ -58,6 +60,11 @@ class ExpiryFigureTests(unittest.TestCase):
             own = greeks[option["instrument"]]
             shown = [Decimal(option[key]) for key in ("volatility", "delta", "gamma", "vega", "theta")]
             self.assertEqual(shown, [own.volatility, own.delta, own.gamma, own.vega_per_point, own.theta_per_day])
+        # Volatility acts only on the part of the mean that is not fixed yet, which is the future's delta.
+        acting = Decimal(options[-1]["askVolatility"]) * greeks[FUTURE].delta
+        terms = f"--forward {expiry['forward']} --strike 104000 --days {greeks[WING].days} --volatility {acting:.6f}"
+        priced = json.loads(self.net.command("price", "--kind", "call", *terms.split(), "--json"))
+        self.assertAlmostEqual(float(priced["price"]), WING_ASK, delta=1)
         # The page can be a round old, in which time a volatility moves by far less than this.
         on_page = [float(text) for text in re.findall(r'class="?[^>]*\biv\b[^>]*>([\d.]+)', page)]
         for found, name in zip(on_page, (CALL, WING), strict=True):
