@@ -11,6 +11,7 @@ import ccxt  # type: ignore[import-untyped]
 import novation as n
 from ccxt_support import patiently
 from local_network import DELAYS, PATIENCE, execute, shared, until
+from novation._actions import Side
 from novation.ccxt import Novation
 from novation.ccxt._symbols import symbol_of
 
@@ -101,7 +102,8 @@ class Sender(ABC):
 
     def _offer(self, fields: Fields) -> n.FirmQuote:
         """The other account's firm quote that a `takeQuote` trades on."""
-        terms = ("sell" if fields["side"] == "buy" else "buy", fields["quantity"], fields["price"])
+        side: Side = "sell" if fields["side"] == "buy" else "buy"
+        terms = (side, fields["quantity"], fields["price"])
         return self._other.firm_quote(self._account, fields["instrument"], *terms, lifetime=120, allow_far_price=True)
 
 
@@ -171,8 +173,8 @@ class CcxtSender(Sender):
             amount = fields.get("total", fields.get("quantity"))
             return exchange.edit_order(None, None, None, None, amount, fields.get("price"), params)
         for each in row["action"].get("triggers", ()):
-            price = {} if each["trigger"].get("market") else {"price": each["price"]}
-            params["stopLoss" if _is_stop(each) else "takeProfit"] = {"triggerPrice": each["trigger"]["level"], **price}
+            limit = {} if each["trigger"].get("market") else {"price": each["price"]}
+            params["stopLoss" if _is_stop(each) else "takeProfit"] = {"triggerPrice": each["trigger"]["level"], **limit}
         is_market = fields.get("type") == "market" or fields.get("trigger", {}).get("market")
         kind, price = ("market", None) if is_market else ("limit", fields["price"])
         symbol = symbol_of(fields["instrument"].upper())

@@ -24,6 +24,7 @@ from guard_clients import (
     python_action,
 )
 from local_network import ROOT, execute, shared
+from novation._actions import Side
 
 TABLE = json.loads((ROOT / "Tests/EndToEnd/guards.json").read_text())
 # A client ID stays in use after its order has ended.
@@ -96,7 +97,7 @@ class GuardTableTests(unittest.TestCase):
         closing: list[n.Action] = []
         for name, held in self.client.account(self.sender.account).holdings.positions.items():
             if held.quantity:
-                side: n.Side = "buy" if held.quantity > 0 else "sell"
+                side: Side = "buy" if held.quantity > 0 else "sell"
                 price = self.client.instrument(name).mark_price or 0
                 offer = self.other.firm_quote(self.sender.account, name, side, abs(held.quantity), price, lifetime=120)
                 closing.append(n.Negotiate([offer]))

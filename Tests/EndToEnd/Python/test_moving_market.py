@@ -44,11 +44,12 @@ class MovingMarketTests(unittest.TestCase):
         while not stop.wait(0.5):
             line, price = {"underlying": "BTC", "time": time.time_ns() // 10**6}, str(self.index)
             surfaces = ({"expiry": expiry, "forward": price, "volatilities": ["0.6"] * 9} for expiry in self.expiries)
-            for fields in ({"price": price}, *surfaces):
+            updates: list[dict[str, Any]] = [{"price": price}, *surfaces]
+            for fields in updates:
                 print(json.dumps(line | fields), file=publisher.stdin)
 
     def maker(self, script: str, owner: str, *options: str) -> subprocess.Popen[str]:
-        command = (sys.executable, ROOT / "docs/examples" / script, f"--key={self.net.key_file(owner)}", *options)
+        command = (sys.executable, f"{ROOT}/docs/examples/{script}", f"--key={self.net.key_file(owner)}", *options)
         with (self.net.folder / owner).open("w") as log:
             return self.start(*command, f"--node={self.net.urls[0]}", stdout=subprocess.DEVNULL, stderr=log)
 
