@@ -197,6 +197,8 @@ class GuardTests(unittest.TestCase):
             n.Payment("withdrawal", Decimal(3), mine, None),
         ]
         self.assertEqual(paid.payments, expected)
-        self.assertEqual(until(lambda: self.client.receipt(paid.transaction), "the receipt").payments, expected)
+        # A remote lookup lists only the payments that its proof shows.
+        local = shared().client(shared().socket)
+        self.assertEqual(until(lambda: local.receipt(paid.transaction), "the receipt").payments, expected)
         partly = execute(self.sender, n.Transfer(other, 10**8), n.Transfer(other, 1), best_effort=True)
         self.assertEqual(partly.payments, [n.Payment("transfer", Decimal(1), mine, other)])
