@@ -41,9 +41,10 @@ struct SurfaceBoard: Sendable {
     }
   }
 
-  /// The expiries that any kept chain lists, in order.
+  /// The expiries that any chain of the last two polls lists, in order.
   func listedExpiries(now: Instant) -> [Timestamp] {
-    Set(keepers.values.flatMap { $0.kept(now: now)?.terms.slices.map(\.expiry) ?? [] }).sorted()
+    let recent = keepers.values.compactMap { $0.kept(now: now) }.filter { now - $0.askedAt <= freshFor }
+    return Set(recent.flatMap { $0.terms.slices.map(\.expiry) }).sorted()
   }
 
   /// Gives one verdict for each of `expiries`.

@@ -86,6 +86,7 @@ import Feeder
     try rig.pass()
     #expect(try rig.pass(after: (seconds - 1) * Duration64.second).count == 1)
     #expect(try rig.pass().isEmpty && rig.report.unpriced == 1 && rig.report.index == 100_000)
+    #expect(rig.report.chainExpiries == 0, "the log would blame a dispute")
     rig.sendChain()
     #expect(try rig.pass().count == 1)
   }
