@@ -95,7 +95,7 @@ extension NetworkTests {
       try #require(
         Moment.wait { devnet.groupKey.count == 64 && ask("query account agent:vault", devnet).code == 0 }, devnet.logs()
       )
-      try must("attest deposit --number 901 --account agent:bot --amount 500 --key agent:vault", devnet)
+      try must("attest deposit --number 901 --account agent:bot --amount 500 --no-strict --key agent:vault", devnet)
       #expect(try must("query account agent:bot", devnet).json["balances"]["USD"].decimal == 500)
 
       try decide("propose add node4 \(joiner) \(address)", change: 3)
