@@ -31,7 +31,8 @@ struct ExpiryValuation: Decodable, Sendable {
     let deltas = contracts.compactMapValues { Decimal.parse($0.delta ?? "", scale: TheoreticalPrice.deltaScale) }
     for (name, delta) in deltas.sorted(by: { $0.key < $1.key }) where !name.hasSuffix("-P") {
       guard name.hasSuffix("-C") else { return delta }
-      if let put = deltas[name.dropLast() + "P"] { return delta.subtracting(put) }
+      let putName = String(name.dropLast()) + "P"
+      if let put = deltas.first(where: { $0.key == putName }) { return delta.subtracting(put.value) }
     }
     return nil
   }

@@ -139,8 +139,9 @@ extension NetworkTests {
       -> [[String]]
     {
       let requests = Atomic(0)
-      let server = try RecordingProxy(to: API(socket: "/nonexistent")) { _, _ in
-        let body = answer(requests.add(1, ordering: .relaxed).oldValue)
+      let server = try RecordingProxy(to: API(socket: "/nonexistent")) { request, _ in
+        // The command's question about the node's release is no frame.
+        let body = request.path == "/v1/status" ? nil : answer(requests.add(1, ordering: .relaxed).oldValue)
         var reply = Answer()
         reply.status = body == nil ? 502 : 200
         reply.body = body ?? ""
