@@ -14,7 +14,7 @@ import Testing
     "TraderCommands/Trade/AccountCommand.swift": "TraderCommands/Trade/AccountCommand.swift",
     "TraderCommands/Trade/AgentKeyView.swift": "TraderCommands/Trade/AgentKeyView.swift",
     "TraderCommands/Query/OptionChainView.swift": "TraderCommands/Query/OptionChain.swift",
-    "CommandKit/Views/ReceiptView.swift": "TraderCommands/Trade/ComboCommand.swift",
+    "CommandKit/Views/ReceiptView.swift": "TraderCommands/Trade/OrderCommand+Legs.swift",
   ]
 
   private static let sources: [(path: String, text: String)] = {
