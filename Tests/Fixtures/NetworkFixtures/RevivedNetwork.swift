@@ -98,9 +98,9 @@ final class RevivedNetwork {
   /// Makes a block by a transfer between two recorded accounts, and gives its height.
   @discardableResult func transfer() throws -> Int {
     let payee: SigningKey = try SigningKey.read(frozen.path("keys/alice.key"))
-    return try submit(.transfer(to: AccountID(payee.publicKey), amount: 1), keyFile: "node0/keys/identity.key")[
-      "height"
-    ].integer
+    // There are no prices, so the payer must have no positions. In `repaired`, node0 has some.
+    let payer = frozen.directory == frozen.release.repaired.directory ? "keys/bob.key" : "node0/keys/identity.key"
+    return try submit(.transfer(to: AccountID(payee.publicKey), amount: 1), keyFile: payer)["height"].integer
   }
 
   /// Every running node comes to hold a certificate of a new block that verifies under the recorded group key.
