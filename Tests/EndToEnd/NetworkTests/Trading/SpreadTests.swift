@@ -134,7 +134,8 @@ extension NetworkTests {
         do {
           try await Self.submit(entry.order(isBuy: entry.isBuy), by: alice)
           return nil
-        } catch NovationError.invalid(let message) {
+        } catch {
+          guard case .invalid(let message)? = error as? NovationError else { throw error }
           return message
         }
       case .submittedOrder:
@@ -193,7 +194,10 @@ extension NetworkTests {
       for _ in 0..<120 {
         do {
           return try await trader.submit([action])
-        } catch NovationError.rejected(let receipt) where ["stalePrice", "noMark"].contains(receipt.rejection) {
+        } catch {
+          guard case .rejected(let receipt) = error, ["stalePrice", "noMark"].contains(receipt.rejection) else {
+            throw error
+          }
           try await Task.sleep(for: .milliseconds(500))
         }
       }
