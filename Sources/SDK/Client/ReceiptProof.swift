@@ -9,10 +9,6 @@ import Verifier
 import Wire
 
 struct ReceiptProof {
-  /// These leave the client ID free, and anybody can get them for an imitation of a transaction.
-  private static let rejectionsOfImitations: [RejectionCode] = [
-    .malformed, .badSignature, .wrongChain, .notAuthorized, .unknownAccount, .duplicateClientId,
-  ]
   /// A client ID is remembered for 211 s, and the two nonces can each be at another end of their window of 210 s. Later, the
   /// same request is a new one, which an old receipt does not answer.
   private static let repetitionDelayMax: Int64 = 421 * Duration64.second
@@ -30,15 +26,12 @@ struct ReceiptProof {
       throw NodeError("it is not a receipt")
     }
     // Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected.
-    if let code = proven["error"]?["code"]?.string, RejectionCode.ofCopies.map(\.name).contains(code),
-      proven["sealed"]?.object == nil
-    {
-      throw NodeError("a copy was rejected as \(code), but the transaction may have executed before")
+    if let code = proven.rejectionOfCopy {
+      throw NodeError("a copy was rejected as \(code.name), but the transaction may have executed before")
     }
     self.claimed = claimed
     self.proven = proven
-    let inclusion = proven["proof"]?["earlierReceipt"] ?? proven["proof"]?["receipt"]
-    signed = inclusion?["signed"]?.string.flatMap { Hex.decode($0) }
+    signed = proven.inclusion?["signed"]?.string.flatMap { Hex.decode($0) }
       .flatMap { try? WireReader.decode(Transaction.self, from: $0) }
   }
 
@@ -56,11 +49,10 @@ struct ReceiptProof {
 
   private static var ofAnother: NodeError { NodeError("it is the receipt of another transaction") }
 
-  /// A repeated client ID is answered with the receipt of the first transaction.
+  /// A repeated client ID is answered with the receipt of the first transaction. One that was not admitted has left the ID
+  /// free, and could be anybody's imitation.
   private func isRepeated(by sent: Transaction) -> Bool {
-    let code = proven["status"] == "rejected" ? proven["error"]?["code"]?.string : nil
-    guard !Self.rejectionsOfImitations.contains(where: { $0.name == code }), sent.clientID != nil, let first = signed
-    else { return false }
+    guard proven.showsAdmission, sent.clientID != nil, let first = signed else { return false }
     return first.clientID == sent.clientID && first.account == sent.account && first.mode == sent.mode
       && first.actions == sent.actions
       && Nonce.time(of: sent.nonce) <= Nonce.time(of: first.nonce).saturatingAdding(Self.repetitionDelayMax)
@@ -89,6 +81,23 @@ struct ReceiptProof {
 }
 
 extension JSONValue {
+  /// This receipt's rejection, if a copy of a transaction that has executed would get the same. An expired or used firm quote
+  /// has such a code too, but is refused after the transaction was admitted.
+  var rejectionOfCopy: RejectionCode? {
+    guard self["status"] == "rejected", self["sealed"]?.object == nil, !showsAdmission else { return nil }
+    return RejectionCode.ofCopies.first { $0.name == self["error"]?["code"]?.string }
+  }
+
+  /// Whether the outcome in this receipt's proof got as far as the actions. That uses up the nonce and the client ID.
+  fileprivate var showsAdmission: Bool {
+    guard let bytes = inclusion?["outcome"]?.string.flatMap({ Hex.decode($0) }),
+      let outcome = try? WireReader.decode(TransactionOutcome.self, from: bytes)
+    else { return false }
+    return outcome.status == .executed || !outcome.errors.isEmpty
+  }
+
+  fileprivate var inclusion: JSONValue? { self["proof"]?["earlierReceipt"] ?? self["proof"]?["receipt"] }
+
   /// Whether this receipt says only that a transaction is on its way, which no proof can show.
   var claimsNoOutcome: Bool {
     let outcome: [JSONValue?] = ["height", "error", "proof", "payments", "withdrawals"].map { self[$0] }

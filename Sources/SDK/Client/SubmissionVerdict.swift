@@ -46,8 +46,7 @@ enum SubmissionVerdict {
       let mayRepeat = sent.clientID != nil && sent.envelope == nil
       return mayRepeat ? nil : "the node sent another transaction's receipt"
     }
-    guard !isFirstAttempt, let copy = RejectionCode.ofCopies.first(where: { $0.name == code }),
-      receipt["sealed"]?.object == nil, receipt["error"]?["neverExecutes"]?.string != hash.hex
+    guard !isFirstAttempt, let copy = receipt.rejectionOfCopy, receipt["error"]?["neverExecutes"]?.string != hash.hex
     else { return nil }
     return "a copy was rejected as \(copy.name), but the transaction may have executed before"
   }

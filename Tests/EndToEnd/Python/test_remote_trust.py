@@ -16,7 +16,19 @@ from unittest.mock import patch
 import ccxt  # type: ignore[import-untyped]
 from faulty_proxy import FaultyProxy, Handler
 from local_network import PATIENCE, execute, shared, until
-from novation import Client, Key, NotSent, ProofError, ReadError, Trader, Transaction, Transfer, Unknown
+from novation import (
+    Client,
+    Key,
+    Negotiate,
+    NotSent,
+    ProofError,
+    ReadError,
+    Rejected,
+    Trader,
+    Transaction,
+    Transfer,
+    Unknown,
+)
 from novation.ccxt import Novation
 
 OTHER = "ab" * 32
@@ -102,6 +114,37 @@ class RemoteTrustTests(unittest.TestCase):
         self.proxy.edits["/v1/transactions"] = methodcaller("update", status="rejected", error=rejection)
         self.pay(code=4, says="not proven")
         self.assertRaises(Unknown, self.bob().submit, self.payment)
+
+    def test_an_expired_firm_quote_is_a_rejection_and_not_a_copy(self) -> None:
+        bob, maker, future = self.bob(), self.net.trader("maker1", self.direct), "BTC-24JUN26"
+        mark = until(lambda: self.direct.instrument(future).mark_price, "a mark")
+        quote = maker.firm_quote(bob.account, future, "sell", "0.01", mark // 10 * 10, lifetime=0.001)
+        take = Negotiate([quote])
+
+        def expired() -> Transaction | None:
+            signed = bob.sign(take, lifetime=120)
+            with self.assertRaises(Rejected) as raised:
+                self.connect().send(signed)
+            return signed if raised.exception.code == "expired" else None
+
+        signed = until(expired, "fresh prices")
+        looked_up = self.connect().receipt(signed.hash)
+        self.assertEqual(looked_up and looked_up.rejection, "expired")
+        self.assertEqual(self.command("query", "transaction", signed.hash)["error"]["code"], "expired")
+        (self.home / "signed").write_bytes(signed.data)
+        self.assertEqual(self.command("submit", self.home / "signed", code=1)["error"]["code"], "expired")
+        (self.home / "quote").write_text(quote.text)
+        self.command("rfq", "take", self.home / "quote", "--key", self.key_file, code=1, says="rejected")
+
+    def test_a_retry_gets_the_rejection_of_the_first_attempt(self) -> None:
+        bob, payment = self.bob(), Transfer(Key(os.urandom(32)).public, 1)
+        for _ in range(2):
+            with self.assertRaises(Rejected) as raised:
+                bob.submit(payment, client_id=4711)
+            self.assertEqual(raised.exception.code, "unknownAccount")
+        words = ("--to", Key(os.urandom(32)).public, "--amount", "1", "--client-id", "4712", "--key", self.key_file)
+        for _ in range(2):
+            self.assertEqual(self.command("transfer", *words, code=1)["error"]["code"], "unknownAccount")
 
     def test_a_lookup_shows_only_what_is_proven(self) -> None:
         sent = self.pay()["transaction"]

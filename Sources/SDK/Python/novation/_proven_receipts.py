@@ -5,26 +5,20 @@ from dataclasses import replace
 from ._account_actions import Transfer
 from ._actions import encode_actions
 from ._documents import Document, Payment, Receipt
+from ._errors import ProofError, malformed_as
 from ._names import Names
+from ._records import is_admitted
 from ._transaction import Transaction
 from ._trees import require
 from ._verifier import Verifier, inclusion_of
 
 # Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected like this.
 _REJECTIONS_OF_COPIES: frozenset[str] = frozenset({"nonceUsed", "nonceOutOfWindow", "expired"})
-# These leave the client ID free, and anybody can get the first ones for an imitation of a transaction.
-_REJECTIONS_AT_ADMISSION: frozenset[str] = _REJECTIONS_OF_COPIES | {
-    "malformed",
-    "badSignature",
-    "wrongChain",
-    "notAuthorized",
-    "unknownAccount",
-    "duplicateClientId",
-}
 
 
 def may_be_of_copy(receipt: Receipt) -> bool:
-    return receipt.rejection in _REJECTIONS_OF_COPIES and receipt.envelope is None
+    """An expired or used firm quote has such a code too, but is refused after the transaction was admitted."""
+    return receipt.rejection in _REJECTIONS_OF_COPIES and receipt.envelope is None and not _shows_admission(receipt)
 
 
 def check_answer(receipt: Receipt, sent: Transaction, verifier: Verifier) -> None:
@@ -33,7 +27,8 @@ def check_answer(receipt: Receipt, sent: Transaction, verifier: Verifier) -> Non
     if receipt.transaction != sent.hash:
         first = _signed(receipt)
         require(first is not None and sent.repeats(first), "this is the receipt of another transaction")
-        require(receipt.rejection not in _REJECTIONS_AT_ADMISSION, "this is the rejection of another transaction")
+        # One that was not admitted has left the client ID free, and could be anybody's imitation.
+        require(_shows_admission(receipt), "this is the rejection of another transaction")
 
 
 def looked_up(document: Document, verifier: Verifier) -> Receipt:
@@ -51,6 +46,15 @@ def _check_outcome(receipt: Receipt, verifier: Verifier) -> None:
         not may_be_of_copy(receipt),
         f"a copy was rejected as {receipt.rejection}, but the transaction may have executed before",
     )
+
+
+def _shows_admission(receipt: Receipt) -> bool:
+    """Whether its proof shows that the transaction has used up its nonce and its client ID."""
+    try:
+        with malformed_as(ProofError, "the receipt"):
+            return is_admitted(bytes.fromhex(inclusion_of(receipt.document)["outcome"]))
+    except ProofError:
+        return False
 
 
 def _signed(receipt: Receipt) -> Transaction | None:

@@ -90,6 +90,16 @@ def receipt(outcome: bytes, block: BlockRecord, document: Document) -> Receipt:
     )
 
 
+def is_admitted(outcome: bytes) -> bool:
+    """Whether the transaction got as far as its actions. Otherwise all lists of its outcome are empty."""
+    reader = Reader(outcome)
+    (is_rejected,) = reader.fields("36x?")
+    _optional_code(reader)
+    if reader.integer("B"):
+        reader.take(32)
+    return not is_rejected or any(reader.rest())
+
+
 def _as_shown(orders: list[OrderResult], fills: list[Fill], document: Document) -> list[OrderResult]:
     """An order that stays open shows only what this transaction has traded, although its earlier fills may be stored.
 
