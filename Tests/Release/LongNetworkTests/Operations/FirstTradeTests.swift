@@ -65,13 +65,16 @@ extension NetworkTests {
       let price = Int(Double(call["markPrice"].text) ?? 0) / 5 * 5
       shell.setting += "CALL=\(call["name"].text) PRICE=\(price)\n"
       let printed = try commands("first-trade").map { try shell.run($0) }
-      #expect(printed[2].contains("100000") && printed[4].contains(/\s0\.1 +0 +filled +buy/), "\(printed)")
+      #expect(printed[2].contains("100000") && printed[4].contains(/\sbuy +0\.1 +0 +filled/), "\(printed)")
       #expect(api.get("/v1/instruments/\(call["name"].text)").json["instrument"]["openInterest"].text == "0.100")
       #expect(api.get("/v1/genesis").json["network"].text == "main")
       #expect(api.get("/v1/instruments?underlying=ETH").json["instruments"].list.count > 100)
 
       let proposal = try Package.runbook("propose", in: "docs/governance.md").replacing("sudo ", with: "")
       #expect(try shell.run(proposal.replacing("/etc/novation", with: "alpha/keys")).contains("300 -> 400"))
+
+      // The rest changes the command of today's page.
+      guard Package.hasTodaysManual else { return }
 
       // A node keeps its genesis, and an unprotected one is called that.
       let other = genesis.replacing("genesis.json", with: "other.json").replacing(
