@@ -174,6 +174,9 @@ public struct ActionDocument: Sendable {
     } else if scope.contains(.trade) {
       throw fields.refusal("orderNotional", "a key that trades needs a limit: give it in USD, or as \"unlimited\"")
     }
+    if notional > 0, !scope.contains(.trade) {
+      throw fields.refusal("orderNotional", "limits only orders, and not payments; omit it for this scope")
+    }
     return .delegate(
       Delegation(
         key: key, scope: scope, until: until, underlyings: underlyings.sorted(), orderNotional: notional),

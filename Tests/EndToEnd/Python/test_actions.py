@@ -92,6 +92,7 @@ class ActionTests(unittest.TestCase):
             (replace(DELEGATE, underlyings=""), "None allows all"),
             (replace(DELEGATE, order_notional=0), "must be positive"),
             (replace(DELEGATE, order_notional=None), "needs a limit"),
+            (replace(DELEGATE, scope=["withdraw"], order_notional=100), "limits only orders"),
             (n.SwapClaim(OTHER, OTHER, OTHER), "revealed=True"),
             (replace(DELEGATE, scope=[]), "scope"),
             (n.Backstop(0), "None resigns"),

@@ -57,6 +57,9 @@ extension KeyCommand {
       if orderNotional == nil, scope.contains(.trade) {
         throw ValidationError("A key that trades needs a limit: give --order-notional in USD, or as unlimited.")
       }
+      if let orderNotional, orderNotional.value > 0, !scope.contains(.trade) {
+        throw ValidationError("--order-notional limits only orders, and not payments: omit it for this scope.")
+      }
     }
 
     func run() async throws {

@@ -108,6 +108,8 @@ class Delegate(Action):
             raise InvalidInput('a key that trades needs a limit: give order_notional in dollars, or as "unlimited"')
         if self.order_notional is None or self.order_notional == "unlimited":
             return bytes(8)
+        if "trade" not in self.scope:
+            raise InvalidInput("order_notional limits only orders, and not payments: omit it for this scope")
         return positive(self.order_notional, DOLLARS, "order_notional")
 
 

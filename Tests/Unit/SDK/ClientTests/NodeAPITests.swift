@@ -247,6 +247,8 @@ import Wire
     #expect(try refusal(trading + #","orderNotional":"0"}"#)?.contains("must be above zero") == true)
     #expect(try refusal(trading + #","orderNotional":"5","underlyings":[]}"#)?.contains("omit it") == true)
     #expect(try refusal(trading + #","orderNotional":"unlimited"}"#) == nil)
+    let paying = trading.replacing("trade", with: "withdraw")
+    #expect(try refusal(paying + #","orderNotional":"5"}"#)?.contains("limits only orders") == true)
     #expect(
       try refusal(start + #""scope":"trade","until":1}"#)
         == "actions[0].scope: expected a list of strings, found \"trade\"")
