@@ -49,7 +49,7 @@ say "the quick start, from the installed manual, as a user without privileges"
 } >"$root/srv/quick-start.sh"
 inside useradd --create-home reader
 inside runuser -u reader -- bash -euo pipefail /srv/quick-start.sh >>"$log" 2>&1 || refuse "the quick start failed"
-for result in 'BTC-27MAR26-100000-C +1 +2000 +[0-9]' 'positions\.0\.quantity' 'BTC-27MAR26-100000-C +0 +1 +open +2500 +sell'; do
+for result in 'BTC-27MAR26-100000-C +buy +2000 +1 +[0-9]' 'positions\.0\.quantity' 'BTC-27MAR26-100000-C +sell +0 +1 +open +2500'; do
   grep -qE "$result" "$log" || refuse "the quick start printed nothing like $result"
 done
 

@@ -36,9 +36,9 @@ extension NetworkTests {
 
     @Test func theQuickStartTradesVerifiesAndSurvivesAKill() throws {
       let page = try ManualPage(following: "docs/quick-start.md")
-      try page.expect("Trade", /BTC-27MAR26-100000-C +1 +2000 +\d/)
+      try page.expect("Trade", /BTC-27MAR26-100000-C +buy +2000 +1 +\d/)
       try page.expect("Verify the result", /positions\.0\.quantity/)
-      try page.expect("Kill a validator", /BTC-27MAR26-100000-C +0 +1 +open +2500 +sell/)
+      try page.expect("Kill a validator", /BTC-27MAR26-100000-C +sell +0 +1 +open +2500/)
     }
   }
 }

@@ -13,8 +13,8 @@ extension NetworkTests {
 
     @Test func theTradingPageTradesASpread() throws {
       let page = try ManualPage(following: "docs/trading.md")
-      try page.expect("A first trade", /BTC-22APR26 +100500 +1 +\S+ +buy/)
-      try page.expect("Spreads and combos", /BTC-COMBO-1 +1 +0 +filled +buy/)
+      try page.expect("A first trade", /BTC-22APR26 +buy +100500 +1 +\S+/)
+      try page.expect("Spreads and combos", /BTC-COMBO-1 +buy +1 +0 +filled/)
       try page.expect("Spreads and combos", /BTC-22APR26-100000-C +1 +7000\s/)
       try page.expect("Spreads and combos", /BTC-22APR26-110000-C +-1 +3000\s/)
       try page.expect("Order history and fills", /filled +1 of 5/)
@@ -46,8 +46,8 @@ extension NetworkTests {
     @Test func theSealedOrdersPageFillsAndCancelsInEnvelopes() throws {
       let page = try ManualPage(following: "docs/sealed-orders.md")
       try page.expect("Send a sealed order", /sealed +queued at \d+, closed at \d+, opened at \d+/)
-      try page.expect("Send a sealed order", /BTC-22APR26 +2 +0 +filled +buy/)
-      try page.expect("Pin the group key", /BTC-22APR26 +2 +3 +cancelled/)
+      try page.expect("Send a sealed order", /BTC-22APR26 +buy +2 +0 +filled/)
+      try page.expect("Pin the group key", /BTC-22APR26 +\w+ +2 +3 +cancelled/)
     }
 
     @Test func theRemoteTradingPageTradesThroughAURL() throws {
@@ -95,7 +95,7 @@ extension NetworkTests {
       try page.expect("Close the books", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
       try page.expect("Close the books", /"underlying":"ETH","weeks":2/)
       try page.expect("Close the books", /the best ask, 60000, is far from the mark/)
-      try page.expect("Close the books", /BTC-22APR26-200000-C +1 +0 +filled +buy/)
+      try page.expect("Close the books", /BTC-22APR26-200000-C +buy +1 +0 +filled/)
     }
 
     @Test func theReplayPageInfersUnitsAndTrades() throws {

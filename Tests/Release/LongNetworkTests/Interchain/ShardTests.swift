@@ -39,7 +39,7 @@ extension NetworkTests {
     @Test func thePageForcesAWithdrawalAndExitsFromAHaltedShard() throws {
       let page = try ManualPage(
         following: "docs/shards.md", before: Self.withoutWatcher, adding: Self.mistakes)
-      try page.expect("Deposit and trade", /BTC-22APR26-100000-C +2 +0 +filled +buy/)
+      try page.expect("Deposit and trade", /BTC-22APR26-100000-C +buy +2 +0 +filled/)
       try page.expect("Withdraw", /paid now +1000 USD/)
       try page.expect("If the shard ignores you", /paid now +2000 USD\npaid in all +3000 USD/)
       try page.expect("If the shard ignores you", /BTC-22APR26-100000-C +1 +6300\s/)
