@@ -6,10 +6,6 @@ import Primitives
 struct BookReach {
   /// The worst price at which it would trade or rest. Nil if it would do neither.
   let worstPrice: Price?
-  /// Whether somebody offers that price.
-  let isShown: Bool
-  /// Whether its limit is exactly the best price of the other side.
-  let isAtBestPrice: Bool
 
   init(of limit: PriceLimit, taking quantity: Quantity, in listing: MarketMemory.Listing) {
     let best = listing.best(for: limit.side)
@@ -25,7 +21,5 @@ struct BookReach {
     }
     let mayGoFurther = limit.use != .immediate(quantity) || levels.count >= MarketMemory.levelsMax
     worstPrice = missing > 0 && mayGoFurther ? limit.price : reached
-    isShown = worstPrice == reached
-    isAtBestPrice = limit.price == best
   }
 }

@@ -11,45 +11,46 @@ struct MarkedPrices: Sendable {
   private static let slipToleranceDivisor: Int128 = 10
 
   var mark: Price
-  /// How much worse than the mark a price can be before it counts as far.
-  private let tolerance: Int128
-  private let slipTolerance: Int128
+  private var index: Int128 = 0
+  private var tick: Int128 = 0
+  /// How many contracts one unit has: 1, or the sum of a combo's ratios without their signs.
+  private var contracts: Int128 = 0
 
-  /// From a node's document of a contract; nil while it has no mark. The tolerance is half the mark, but from 0.2 % to 5 %
-  /// of the index, and at least two ticks.
+  /// How much worse than the mark a price can be before it counts as far. It is half the mark, but at most 5 % of the index.
+  /// It is at least 0.2 % of the index for each contract, and at least two ticks.
+  private var tolerance: Int128 { max(min(abs(Int128(mark)) / 2, index / 20), contracts * index / 500, 2 * tick) }
+  private var slipTolerance: Int128 { max(tolerance / Self.slipToleranceDivisor, 2 * tick) }
+
+  /// From a node's document of a contract; nil while it has no mark.
   init?(contract: JSONValue) {
     guard let mark = contract.price("markPrice") else { return nil }
-    let index = Int128(contract.price("index") ?? 0)
-    let tick = Int128(contract.price("tick") ?? 0)
     self.mark = mark
-    tolerance = max(min(max(Int128(mark) / 2, index / 500), index / 20), 2 * tick)
-    slipTolerance = max(tolerance / Self.slipToleranceDivisor, 2 * tick)
+    index = Int128(contract.price("index") ?? 0)
+    tick = Int128(contract.price("tick") ?? 0)
+    contracts = 1
   }
 
-  /// The marks and the tolerances of the legs add up. Nil unless every leg has a mark.
+  /// The marks of the legs add up. Nil unless every leg has a mark.
   init?(legs: [(ratio: Int64, prices: MarkedPrices?)]) {
-    var mark: Int128 = 0
-    var tolerance: Int128 = 0
-    var slipTolerance: Int128 = 0
+    var sum: Int128 = 0
     for leg in legs {
       guard let prices = leg.prices else { return nil }
       let ratio = Int128(Int16(clamping: leg.ratio))
-      mark += ratio * Int128(prices.mark)
-      tolerance += abs(ratio) * prices.tolerance
-      slipTolerance += abs(ratio) * prices.slipTolerance
+      sum += ratio * Int128(prices.mark)
+      index = max(index, prices.index)
+      tick = max(tick, prices.tick)
+      contracts += abs(ratio) * prices.contracts
     }
-    self.mark = Price(clamping: mark)
-    self.tolerance = tolerance
-    self.slipTolerance = slipTolerance
+    mark = Price(clamping: sum)
   }
 
   /// Whether a combo order's new price looks as if it were meant for the entered legs, and not for the listed ones.
   ///
   /// An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and the
   /// mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that too, so
-  /// those within a hundredth of the tolerance pass.
+  /// those within a tenth of the tolerance pass.
   func isUnturnedAmendment(from former: Price, to price: Price, for side: Side) -> Bool {
-    guard abs(Int128(price) - Int128(mark)) * 100 > tolerance else { return false }
+    guard abs(Int128(price) - Int128(mark)) * 10 > tolerance else { return false }
     let references = [former, mark]
     let isReversed = references.allSatisfy { $0.signum() * price.signum() < 0 }
     let isMultiplied = references.allSatisfy {

@@ -10,8 +10,6 @@ struct MarkedVolatilities: Sendable {
     let time: Timestamp
   }
 
-  private static let farFactor: Int64 = 2
-
   let readAt: ContinuousClock.Instant = .now
   /// In 1e-6.
   private var ranges: [Expiry: ClosedRange<Int64>] = [:]
@@ -31,14 +29,14 @@ struct MarkedVolatilities: Sendable {
     }
   }
 
-  /// Nil unless the order buys at over twice the highest volatility, or sells below half the lowest.
+  /// Nil unless the order buys at over 1.5 times the highest volatility, or sells below two thirds of the lowest.
   func remark(on wanted: VolatilityOrder, named name: String) -> String? {
     let order = wanted.order
     let expiry = Expiry(underlying: String(name.prefix { $0 != "-" }), time: order.instrument.expiry)
     guard let range = ranges[expiry] else { return nil }
     let isFar =
       order.side == .buy
-      ? wanted.volatility / Self.farFactor > range.upperBound : wanted.volatility < range.lowerBound / Self.farFactor
+      ? wanted.volatility / 3 > range.upperBound / 2 : wanted.volatility / 2 < range.lowerBound / 3
     guard isFar else { return nil }
     return
       "\(order.side == .buy ? "buying" : "selling") \(name) at a volatility of \(Self.percent(wanted.volatility)) is far "

@@ -1,8 +1,7 @@
 // Decides which prices are refused, from what a client remembers of the market. It reads nothing.
 //
-// A price that is far from the mark is refused. The book can excuse two kinds of order. One that cannot rest counts at the worst
-// price that it would get. A reduce-only order may also trade far from the mark at a price that the book shows, so that a
-// trader can get out in a crash.
+// A price that is far from the mark is refused. An order that cannot rest, or only reduces a position, counts at the worst price
+// that the book would give it.
 
 import APIModel
 import ClearingModel
@@ -68,20 +67,18 @@ struct PriceRule {
     }
     let trade = "\(limit.side == .buy ? "buying" : "selling") \(subject) at"
     let coinPrice = coinPrice(in: limit, mark: prices.mark)
-    if case .triggered(let level) = limit.use {
-      guard let level else { return coinPrice }
+    if case .triggered(let level?) = limit.use {
       prices.mark = level
-      guard prices.isSlip(limit.price, for: limit.side) else { return nil }
+      guard prices.isFar(limit.price, for: limit.side) else { return nil }
       return coinPrice
         ?? Objection(remark: "\(trade) \(limit.price.usdText) is far from its trigger at \(level.usdText)")
     }
+    // Nobody knows what an option will be worth at a level of the index, so only a slipped digit shows.
+    if limit.use == .triggered(level: nil), !prices.isSlip(limit.price, for: limit.side) { return coinPrice }
     guard prices.isFar(limit.price, for: limit.side) else { return nil }
     var worst = limit.price
     if let reach = reach(of: limit, booksSince: booksSince) {
       guard let price = reach.worstPrice, prices.isFar(price, for: limit.side) else { return nil }
-      // At a fifth of the mark, the best bid is more likely a trap than a crash. So the trader has to name that very price.
-      let isCredible = !prices.isSlip(price, for: limit.side) || reach.isAtBestPrice
-      if limit.isReduceOnly, reach.isShown, isCredible { return nil }
       worst = price
     }
     return coinPrice ?? Objection(remark: "\(trade) \(worst.usdText) is far from the mark of \(prices.mark.usdText)")
@@ -101,7 +98,7 @@ struct PriceRule {
     return limit
   }
 
-  /// The legs' tolerances add up to more than most spreads are worth, so the mark alone would pass these.
+  /// These can lie within the tolerance, or on the side of the mark that is never far.
   private func objectionToCombo(in limit: PriceLimit, named subject: String) -> Objection? {
     let legs = limit.instrument.flatMap(listing)?.comboLegs(underlyings: underlyings) ?? limit.legs
     guard let range = PayoffRange(legs: legs) else { return nil }

@@ -20,10 +20,11 @@ struct PricedRequest {
     for action in actions {
       switch action {
       case .place(let order): add(order)
-      case .trigger(let trigger): add(trigger, after: nil)
+      case .trigger(let trigger): add(trigger, beside: [], after: nil)
       case .linked(let linked):
         if let order = linked.order { add(order) }
-        for trigger in linked.triggers { add(trigger, after: linked.kind == .oneTriggersOther ? linked.order : nil) }
+        let entry = linked.kind == .oneTriggersOther ? linked.order : nil
+        for trigger in linked.triggers { add(trigger, beside: linked.triggers, after: entry) }
       case .placeInVolatility(let wanted):
         volatilityOrders.append(wanted)
         orders.append(wanted.order)
@@ -43,11 +44,14 @@ struct PricedRequest {
     orders.append(order)
   }
 
-  private mutating func add(_ trigger: TriggerOrder, after entry: PlaceOrder?) {
+  private mutating func add(_ trigger: TriggerOrder, beside linked: [TriggerOrder], after entry: PlaceOrder?) {
     triggers.append((trigger, entry))
     let order = trigger.order
     let isLevelOfContract = trigger.source == .mark || order.instrument.kind == .future
-    let use = PriceLimit.Use.triggered(level: isLevelOfContract ? trigger.level : nil)
+    // A stop and a take-profit can share one limit, which then lies beyond the stop.
+    let sharing = linked.filter { $0.order.price == order.price && $0.order.instrument == order.instrument }
+    let level = sharing.map(\.level).reduce(trigger.level, order.side == .buy ? max : min)
+    let use = PriceLimit.Use.triggered(level: isLevelOfContract ? level : nil)
     limits.append(PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly))
     orders.append(order)
   }

@@ -25,8 +25,6 @@ class Limit(NamedTuple):
     use: Use
     taking: int = 0
     is_reduce_only: bool = False
-    # The price of a market order comes from the book, and its sender need not have seen it.
-    is_market: bool = False
     # About the contract's mark when it is triggered, if that is known.
     level: int | None = None
     # For an amendment, the price that its order has so far.
@@ -70,19 +68,17 @@ def limits_in(action: Action) -> Iterator[Limit]:
             is_passive = action.post_only or action.time_in_force == "auctionOnly"
             taking = 0 if is_passive else to_units(action.quantity, CONTRACTS, "quantity")
             use: Use = "immediate" if action.time_in_force in ("ioc", "fok") else "resting"
-            legs, is_market = {canonical(action.instrument): 1}, action._around is not None
-            yield Limit(legs, action.side, _price(price), use, taking, bool(action.reduce_only), is_market)
+            legs = {canonical(action.instrument): 1}
+            yield Limit(legs, action.side, _price(price), use, taking, bool(action.reduce_only))
         case Trigger():
             is_option = canonical(action.order.instrument).endswith(("-C", "-P"))
             level = None if action.source == "index" and is_option else _price(action.level)
             for limit in limits_in(action.order):
                 yield limit._replace(use="triggered", level=level)
         case OneCancelsOther():
-            yield from limits_in(action.first)
-            yield from limits_in(action.second)
+            yield from _linked_limits((action.first, action.second))
         case OneTriggersOther():
-            for part in (action.order, *action.triggers):
-                yield from limits_in(part)
+            yield from _linked_limits((action.order, *action.triggers))
         case MassQuote():
             for quote in action.quotes:
                 legs = {canonical(quote.instrument): 1}
@@ -92,6 +88,17 @@ def limits_in(action: Action) -> Iterator[Limit]:
         case Negotiate():
             for firm, _ in action._uses():
                 yield Limit(firm.legs, "buy" if firm.side == "sell" else "sell", _price(firm.price), "binding")
+
+
+def _linked_limits(parts: Iterable[Action]) -> Iterator[Limit]:
+    """A stop and a take-profit can share one limit, which then lies beyond the stop."""
+    limits = [limit for part in parts for limit in limits_in(part)]
+    for limit in limits:
+        sharing = [each for each in limits if each.price == limit.price and each.legs == limit.legs]
+        levels = [each.level for each in sharing if each.level is not None]
+        yield (
+            limit if limit.level is None else limit._replace(level=max(levels) if limit.side == "buy" else min(levels))
+        )
 
 
 def limit_of_maker(quote: FirmQuote) -> Limit:

@@ -45,19 +45,28 @@ class MarkedPrices(NamedTuple):
     """A mark, and how much worse than it a price can be before it counts as far."""
 
     mark: int
-    tolerance: int
-    slip_tolerance: int
+    index_price: int
+    tick: int
+    # How many contracts one unit has: 1, or the sum of a combo's ratios without their signs.
+    contracts: int = 1
 
     @classmethod
     def of_legs(cls, legs: Iterable[tuple[int, "MarkedPrices | None"]]) -> Self | None:
-        mark = tolerance = slip_tolerance = 0
+        mark = index_price = tick = contracts = 0
         for ratio, prices in legs:
             if prices is None:
                 return None
             mark += ratio * prices.mark
-            tolerance += abs(ratio) * prices.tolerance
-            slip_tolerance += abs(ratio) * prices.slip_tolerance
-        return cls(mark, tolerance, slip_tolerance)
+            index_price = max(index_price, prices.index_price)
+            tick = max(tick, prices.tick)
+            contracts += abs(ratio) * prices.contracts
+        return cls(mark, index_price, tick, contracts)
+
+    @property
+    def tolerance(self) -> int:
+        """Half the mark, but at most 5 % of the index. At least 0.2 % of the index for each contract, and two ticks."""
+        least = max(self.contracts * self.index_price // 500, 2 * self.tick)
+        return max(min(abs(self.mark) // 2, self.index_price // 20), least)
 
     def is_far(self, price: int, side: str) -> bool:
         """Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing."""
@@ -65,7 +74,7 @@ class MarkedPrices(NamedTuple):
 
     def is_slip(self, price: int, side: str) -> bool:
         """Whether a price is so far that it is off by a factor of five or has the wrong sign."""
-        if self._loss(price, side) <= self.slip_tolerance:
+        if self._loss(price, side) <= max(self.tolerance // _SLIP_TOLERANCE_DIVISOR, 2 * self.tick):
             return False
         # To buy a combo with a negative mark is to sell its opposite.
         size = -price if self.mark < 0 else price
@@ -97,12 +106,10 @@ class Listing:
 
     @cached_property
     def prices(self) -> MarkedPrices | None:
-        """Of a contract. The tolerance is half the mark, but from 0.2 % to 5 % of the index, and at least two ticks."""
+        """Of a contract."""
         if (mark := units(self._document.get("markPrice"))) is None:
             return None
-        index, least = self.index or 0, 2 * (self.tick or 0)
-        tolerance = max(min(max(mark // 2, index // 500), index // 20), least)
-        return MarkedPrices(mark, tolerance, max(tolerance // _SLIP_TOLERANCE_DIVISOR, least))
+        return MarkedPrices(mark, self.index or 0, self.tick or 0)
 
     @cached_property
     def legs(self) -> dict[str, int]:

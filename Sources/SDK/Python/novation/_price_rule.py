@@ -1,8 +1,7 @@
 """Decides which prices are refused, from what a client remembers of the market. It reads nothing.
 
-A price that is far from the mark is refused. The book can excuse two kinds of order. One that cannot rest counts at the
-worst price that it would get. A reduce-only order may also trade far from the mark at a price that the book shows, so
-that a trader can get out in a crash. Times are monotonic ones.
+A price that is far from the mark is refused. An order that cannot rest, or only reduces a position, counts at the worst
+price that the book would give it. Times are monotonic ones.
 """
 
 import math
@@ -17,7 +16,6 @@ from ._payoff import PayoffRange
 from ._wire import CONTRACTS, DOLLARS, from_units, to_units
 
 _DOLLAR: int = 10**DOLLARS
-_FAR_VOLATILITY_FACTOR: int = 2
 
 
 class Objection(NamedTuple):
@@ -78,31 +76,28 @@ class PriceRule:
             unmarked = Objection(f"there is no mark for {subject}", "check that it is listed and has a price")
             return unmarked if limit.use == "binding" else None
         trade, listing = f"{limit.side}ing {subject} at", self._memory.listing(subject)
-        if limit.use == "triggered":
-            coin_price = _coin_price(limit, prices.mark, listing)
-            if limit.level is None:
-                return coin_price
-            if not prices._replace(mark=limit.level).is_slip(limit.price, limit.side):
+        coin_price = _coin_price(limit, prices.mark, listing)
+        if limit.level is not None:
+            if not prices._replace(mark=limit.level).is_far(limit.price, limit.side):
                 return None
             remark = f"{trade} {decimal_text(limit.price)} is far from its trigger at {decimal_text(limit.level)}"
             return coin_price or Objection(remark)
+        # Nobody knows what an option will be worth at a level of the index, so only a slipped digit shows.
+        if limit.use == "triggered" and not prices.is_slip(limit.price, limit.side):
+            return coin_price
         if not prices.is_far(limit.price, limit.side):
             return None
         worst = limit.price
         if listing and limit.is_excusable and self._memory.read_at(subject) >= books_since:
-            price, is_shown = _reach(limit, listing)
+            price = _reach(limit, listing)
             if price is None or not prices.is_far(price, limit.side):
-                return None
-            # At a fifth of the mark, the best bid is more likely a trap than a crash. So the trader has to name it.
-            is_named = limit.price == listing.best_for(limit.side) and not limit.is_market
-            if limit.is_reduce_only and is_shown and (is_named or not prices.is_slip(price, limit.side)):
                 return None
             worst = price
         remark = f"{trade} {decimal_text(worst)} is far from the mark of {decimal_text(prices.mark)}"
-        return _coin_price(limit, prices.mark, listing) or Objection(remark)
+        return coin_price or Objection(remark)
 
     def _objection_to_combo(self, limit: Limit, subject: str) -> Objection | None:
-        """The legs' tolerances add up to more than most spreads are worth, so the mark alone would pass these."""
+        """These can lie within the tolerance, or on the side of the mark that is never far."""
         listing = self._memory.listing(subject) if is_combo(subject) else None
         legs = listing.legs if listing else limit.legs
         if len(legs) < 2:
@@ -137,7 +132,7 @@ class PriceRule:
         if marks is None:
             return None
         lowest, highest = marks
-        is_high, is_low = volatility > _FAR_VOLATILITY_FACTOR * highest, volatility * _FAR_VOLATILITY_FACTOR < lowest
+        is_high, is_low = 2 * volatility > 3 * highest, 3 * volatility < 2 * lowest
         if not (is_high if order.side == "buy" else is_low):
             return None
         remark = (
@@ -147,8 +142,8 @@ class PriceRule:
         return Objection(remark, "write 65% as 0.65 or 65%")
 
 
-def _reach(limit: Limit, listing: Listing) -> tuple[int | None, bool]:
-    """The worst price at which the order would trade or rest, if any, and whether somebody offers that price."""
+def _reach(limit: Limit, listing: Listing) -> int | None:
+    """The worst price at which the order would trade or rest, if any."""
     if (levels := listing.levels_for(limit.side)) is None:
         # Where only the best price is known, the order may trade all the way to its limit.
         best = listing.best_for(limit.side)
@@ -159,8 +154,7 @@ def _reach(limit: Limit, listing: Listing) -> tuple[int | None, bool]:
             break
         missing, reached = missing - max(0, quantity), price
     may_go_further = limit.use != "immediate" or len(levels) >= LEVELS_MAX
-    worst = limit.price if missing > 0 and may_go_further else reached
-    return worst, worst == reached
+    return limit.price if missing > 0 and may_go_further else reached
 
 
 def _is_unturned_amendment(former: int, price: int, side: str, prices: MarkedPrices) -> bool:
@@ -168,9 +162,9 @@ def _is_unturned_amendment(former: int, price: int, side: str, prices: MarkedPri
 
     An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and
     the mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that
-    too, so those within a hundredth of the tolerance pass.
+    too, so those within a tenth of the tolerance pass.
     """
-    if abs(price - prices.mark) * 100 <= prices.tolerance:
+    if abs(price - prices.mark) * 10 <= prices.tolerance:
         return False
     references = (former, prices.mark)
     is_reversed = all(price * each < 0 for each in references)
