@@ -1,4 +1,5 @@
 // What the volatility of an order is compared with: the lowest and the highest that the oracle has for its expiry.
+// Only the five pillars in the middle count, because the wings can be so high that they would excuse twice a fair price.
 
 import ClearingModel
 import Platform
@@ -18,7 +19,7 @@ struct MarkedVolatilities: Sendable {
   init(_ oracle: JSONValue) {
     for underlying in oracle["underlyings"]?.array ?? [] {
       for expiry in underlying["expiries"]?.array ?? [] {
-        let values = (expiry["volatilities"]?.array ?? []).compactMap { value in
+        let values = (expiry["volatilities"]?.array ?? []).dropFirst(2).dropLast(2).compactMap { value in
           value.decimalText.flatMap { Decimal.parse($0, scale: 6) }
         }
         guard let symbol = underlying["name"]?.string, let time = expiry["expiry"]?.string.flatMap(ISO8601.parse),

@@ -180,7 +180,7 @@ class MarketMemory:
         )
 
     def volatilities(self, underlying: str, expiry: datetime) -> tuple[int, int] | None:
-        """The lowest and the highest that the oracle has for an expiry."""
+        """The lowest and the highest of an expiry's five middle pillars. The wings would excuse twice a fair price."""
         return self._volatilities.get((underlying, expiry))
 
     def order(self, account: str, amendment: Amend) -> OpenOrder | None:
@@ -243,7 +243,7 @@ class MarketMemory:
         for underlying in rows(oracle, "underlyings"):
             for expiry in rows(underlying, "expiries"):
                 try:
-                    values = [to_units(text, 6, "volatility") for text in expiry["volatilities"]]
+                    values = [to_units(text, 6, "volatility") for text in expiry["volatilities"][2:-2]]
                     found[underlying["name"], datetime.fromisoformat(expiry["expiry"])] = (min(values), max(values))
                 except (LookupError, TypeError, ValueError):
                     continue
