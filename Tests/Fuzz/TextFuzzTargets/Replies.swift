@@ -66,7 +66,8 @@ extension FuzzTarget {
     ["id: 5.0\nevent: fill\ndata: \(Reply.fill)\n\nid: 5.1\nevent: order\ndata: \(Reply.order)\n\nid: 6\n\n"]
   ) { bytes in
     let stream = bytes + "\n\nid: end\nevent: fill\ndata: \(Reply.fill)\n\n".utf8
-    try ScriptedServer.serve([framed(Array(Reply.genesis.utf8)), framed(stream, type: "text/event-stream")]) { path in
+    let opening = [Reply.genesis, Reply.status].map { framed(Array($0.utf8)) }
+    try ScriptedServer.serve(opening + [framed(stream, type: "text/event-stream")]) { path in
       let node = try await NodeClient(.socket(path), timeout: ScriptedServer.timeout)
       for try await event in try await node.events(of: Sample.account, after: "4") where event.cursor == "end" { break }
     }
@@ -112,7 +113,7 @@ extension FuzzTarget {
     [
       ["instruments", #"{"instruments":[\#(Reply.instrument)]}"#], ["account", Reply.account],
       ["book", #"{"bids":[{"price":"5","quantity":"1"}],"asks":[],"height":5}"#], ["receipt", Reply.receipt],
-    ], after: [Reply.genesis]
+    ], after: [Reply.genesis, Reply.status]
   ) { call, path in
     let node = try await NodeClient(.socket(path), timeout: ScriptedServer.timeout)
     switch call {
@@ -176,6 +177,7 @@ extension FuzzTarget {
 
 /// Documents with the members that the client reads.
 private enum Reply {
+  static let status: String = #"{"version":"0.6.0"}"#
   static let genesis: String = """
     {"chainId":"\(Digest.zero.hex)","underlyings":["BTC","ETH"],"custody":{"sources":["bank"]}}
     """

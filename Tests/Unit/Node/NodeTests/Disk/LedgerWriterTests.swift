@@ -13,9 +13,10 @@ import Testing
   private let directory: String = NSTemporaryDirectory() + "novation-writer-" + UUID().uuidString
   private var height: Height = 0
   private var clockAhead: Timestamp = 0
+  private var noiseUsed: Int = 0
 
-  /// The contents of blocks, which compression does not shrink.
-  private static let noise: [UInt8] = (0..<2_000).flatMap { Blake2b.hash(domain: "test", Array("\($0)".utf8)).bytes }
+  /// The contents of blocks, which compression does not shrink: they repeat only after more than a run of blocks.
+  private static let noise: [UInt8] = (0..<40_000).flatMap { Blake2b.hash(domain: "test", Array("\($0)".utf8)).bytes }
 
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
@@ -31,7 +32,8 @@ import Testing
   ) throws {
     for _ in 0..<commits {
       let blocks: [StoredBlock] = (height..<height + 5).map { height in
-        let bytes: [UInt8] = Array(Self.noise.prefix((transactions + Int(height % 7)) * 320))
+        let bytes: [UInt8] = Array(Self.noise[noiseUsed...].prefix((transactions + Int(height % 7)) * 320))
+        noiseUsed = (noiseUsed + bytes.count) % (1 << 20)
         return StoredBlock(
           height: height, hash: hash("\(height)"), timestamp: clockAhead + Timestamp(height) * Duration64.second / 10,
           stateRoot: .zero, proposal: [1], batches: [bytes], certificates: [2],
@@ -88,7 +90,7 @@ import Testing
       height += 1
     }
     // The records take more than half of the map, and so would their former values.
-    try commit(Self.noise, isCertified: true)
+    try commit(Array(Self.noise.prefix(64_000)), isCertified: true)
     try commit(nil, isCertified: false)
     #expect(try store.head()?.height == 1 && store.recordCount() == 0 && store.meta("undo") == [])
   }
