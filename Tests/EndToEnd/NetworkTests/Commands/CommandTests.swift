@@ -329,9 +329,9 @@ extension NetworkTests {
     }
 
     @Test func everyReadSaysItsHeightRootAndConsistency() {
-      func expect(_ json: JSON, _ consistency: String, _ what: String) {
+      func expect(_ json: JSON, _ consistency: String, _ what: String, height: String = "height") {
         #expect(json["consistency"].text == consistency, "\(what): \(json.rendered.prefix(500))")
-        #expect(json["stateRoot"].text.count == 64 && json["height"].integer > 0, "\(what)")
+        #expect(json["stateRoot"].text.count == 64 && json[height].integer > 0, "\(what)")
       }
       let order = devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1")
       #expect(order.code == 0, order.summary)
@@ -351,9 +351,10 @@ extension NetworkTests {
           expect(result.json, consistency, read.joined(separator: " "))
         }
       }
-      for path in ["/v1/status", "/v1/genesis", "/v1/events", "/v1/reliability"] {
+      for path in ["/v1/status", "/v1/genesis", "/v1/reliability"] {
         expect(devnet.api(1).get(path).json, "local", path)
       }
+      expect(devnet.api(1).get("/v1/events").json, "local", "/v1/events", height: "head")
       expect(devnet.ask(["status"], node: 1).json, "local", "status")
       expect(devnet.ask(["chain", "BTC"], node: 1).json, "local", "chain")
     }
@@ -549,7 +550,8 @@ extension NetworkTests {
       let order = devnet.place("buy", future.name, "0.01", at: future.low, by: "maker2", ["--post-only"])
       #expect(order.code == 0, order.summary)
       let stop = devnet.place(
-        "sell", future.name, "0.01", at: "30000", by: "maker2", ["--stop", future.low, "--reduce-only"])
+        "sell", future.name, "0.01", at: "30000", by: "maker2",
+        ["--stop", future.low, "--reduce-only", "--allow-far-price"])
       #expect(stop.code == 0, stop.summary)
       let id = order.json["orders"][0]["id"].text
       let hash = order.json["transaction"].text
