@@ -44,7 +44,7 @@ final class Environment: @unchecked Sendable {
     self.path = path
     self.tableNames = tableNames
     self.maximumMapSize = maximumMapSize
-    self.mapSize = min(mapSize, maximumMapSize)
+    self.mapSize = min(mapSize, Self.ordinaryLimit(below: maximumMapSize))
     lock = .allocate(capacity: 1)
     var attributes = pthread_rwlockattr_t()
     pthread_rwlockattr_init(&attributes)
@@ -236,13 +236,14 @@ final class Environment: @unchecked Sendable {
   }
 
   /// Runs `body` and makes all it wrote durable, or none of it. `body` runs again after the map has grown.
-  func write<R>(_ body: (Transaction) throws(StoreError) -> R) throws(StoreError) -> R {
+  /// Only a write that `isPruning` may fill the map to its maximum.
+  func write<R>(isPruning: Bool = false, _ body: (Transaction) throws(StoreError) -> R) throws(StoreError) -> R {
     while true {
       do throws(StoreError) {
         return try writeOnce(body)
       } catch {
         guard error == Self.mapFull else { throw error }
-        try grow()
+        try grow(upTo: isPruning ? maximumMapSize : Self.ordinaryLimit(below: maximumMapSize))
       }
     }
   }
@@ -274,17 +275,20 @@ final class Environment: @unchecked Sendable {
     return result
   }
 
-  private func grow() throws(StoreError) {
+  /// LMDB needs free pages to remove anything. So a sixteenth of the map, and at most 64 MiB, is left for pruning.
+  private static func ordinaryLimit(below maximum: Int) -> Int { maximum - min(maximum / 16, 64 << 20) }
+
+  private func grow(upTo limit: Int) throws(StoreError) {
     pthread_rwlock_wrlock(lock)
     defer { pthread_rwlock_unlock(lock) }
     guard isOpen else { throw closed }
-    guard mapSize < maximumMapSize else {
+    guard mapSize < limit else {
       throw StoreError(
         .full, "\(path) has reached its configured maximum of \(maximumMapSize >> 20) MiB.",
         advice: "Raise or remove ledger.map_size, or keep less: ledger.history = \"pruned\" with keep_age or keep_size."
       )
     }
-    let size = min(maximumMapSize, mapSize.saturatingDouble)
+    let size = min(limit, mapSize.saturatingDouble)
     let code = mdb_env_set_mapsize(handle, size)
     guard code == 0 else { throw Self.failure("grow", path, code) }
     mapSize = size
@@ -294,8 +298,9 @@ final class Environment: @unchecked Sendable {
   func reserve(_ bytes: Int) throws(StoreError) {
     while true {
       let (used, map, maximum) = try usage()
-      guard map - used < bytes, map < maximum else { return }
-      try grow()
+      let limit: Int = Self.ordinaryLimit(below: maximum)
+      guard map - used < bytes, map < limit else { return }
+      try grow(upTo: limit)
     }
   }
 

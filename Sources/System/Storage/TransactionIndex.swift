@@ -110,7 +110,7 @@ final class TransactionIndex: Sendable {
   ) throws(StoreError) -> R {
     try withSweep { (_) throws(StoreError) -> R in
       var forgotten: [Digest] = []
-      let result: R = try environment.write { (transaction) throws(StoreError) -> R in
+      let result: R = try environment.write(isPruning: true) { (transaction) throws(StoreError) -> R in
         try body(transaction) { (block) throws(StoreError) in
           for hash in block.transactions {
             let stored = try unlessDamaged { () throws(StoreError) in
