@@ -95,7 +95,7 @@ private struct LoneNode {
       "reliability?target=100&window=24h", "blocks/1", "transactions/\(signed.hash.hex)", "certificates/1?votes=true",
       "events?from=1&to=2", "stream?topics=blocks,trades&instruments=BTC-27MAR26&from=1", "stream\nLast-Event-ID: 1.0",
       "candles/BTC?interval=5m&since=2026-01-05&until=2200-01-01T00:00:00Z&limit=2", "ticker/BTC", "orders/1/history",
-      "settlements/BTC-27MAR26?cursor=9-1&unknown=1", "trades/BTC-27MAR26?cursor=9-1&limit=500",
+      "settlements/BTC-27MAR26?cursor=9-1", "trades/BTC-27MAR26?cursor=9-1&limit=500",
       "sealing?consistency=local&proof=0", "blocks?from=1&limit=2", "links", "shards?owner=\(Sample.account)",
       "links/\(Sample.account)?account=\(Sample.account)", "shards/east?owner=\(Sample.account)",
     ].map { "GET /v1/" + $0 }

@@ -227,7 +227,7 @@ extension NetworkTests {
       let honest = try await NodeClient(.url(proxy.url, caFile: proxy.caFile), chainID: devnet.chain)
       let lying = try await NodeClient(
         .url(front.url, caFile: front.caFile), chainID: devnet.chain, timeout: .seconds(3))
-      let signed = try Trader(honest, key: TradingKey(file: devnet.keyPath("maker2"))).sign([.lease(seconds: 0)])
+      let signed = try Trader(honest, key: TradingKey(file: devnet.keyPath("maker2"))).sign([.lease(seconds: nil)])
       let receipt = try await honest.send(signed)
       let found = try await honest.receipt(of: signed.hash)
       #expect(found?.height == receipt.height)

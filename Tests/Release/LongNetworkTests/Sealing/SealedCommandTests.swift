@@ -104,7 +104,10 @@ extension NetworkTests {
         (["combo"] + order("buy", combo, "--price", "500").dropFirst(), [], true),
         (["combo"] + order("buy", combo, "--market").dropFirst(), lists, true),
         (order("buy", legs[0], "--volatility", "0.3"), [], false),
-        (order("sell", future.name, "--price", "30000", "--stop", future.low, "--reduce-only"), [], false),
+        (
+          order("sell", future.name, "--price", String(future.mark / 2 - 500), "--stop", future.low, "--reduce-only"),
+          [], false
+        ),
         (resting + ["--client-id", "77"], [], false),
         (["order", "amend", "--client-id", "77", "--quantity", "0.002", "--price", future.low], [], false),
         (["order", "cancel", "--client-id", "77"], [], false),
