@@ -237,7 +237,8 @@ class CcxtOrderTests(TwoTraders):
             ({"stopLossPrice": low}, "atOrBelow", True),
             ({"takeProfitPrice": high}, "atOrAbove", True),
         ):
-            order = self.offer(symbol, 1, price * 0.45, **params)
+            level = price if "triggerPriceType" in params else next(iter(params.values()))
+            order = self.offer(symbol, 1, level * 0.9, **params)
             expected = ("open", next(iter(params.values())), is_reducing)
             for found in (order, self.maker.fetch_order(order["id"])):
                 self.assertEqual(pick(found, "status triggerPrice reduceOnly"), expected)
@@ -245,7 +246,7 @@ class CcxtOrderTests(TwoTraders):
             self.assertEqual([row.when for row in triggers if str(row.id) == order["id"]], [when])
         stop = patiently(self.maker.create_stop_market_order, symbol, "buy", 1, 2000)
         self.assertEqual(pick(stop, "price timeInForce"), (2020, "IOC"))
-        self.assertRaises(ccxt.OrderImmediatelyFillable, self.offer, symbol, 1, price, triggerPrice=high)
+        self.assertRaises(ccxt.OrderImmediatelyFillable, self.offer, symbol, 1, high * 0.9, triggerPrice=high)
         resting = self.offer(symbol, 1, price)
         self.assertEqual(ids(self.maker.fetch_open_orders(symbol, params={"trigger": False})), [resting["id"]])
         stops = self.maker.fetch_open_orders(symbol, params={"trigger": True})

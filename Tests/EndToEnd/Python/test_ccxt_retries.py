@@ -87,14 +87,16 @@ class CcxtRetryTests(TwoTraders):
                     self.assertEqual(unknown.exception.client_order_id, order[-1]["clientOrderId"])
         self.assertEqual(len(self.proxy.transactions), 1)
 
-    def test_a_market_order_takes_an_absurd_offer_only_to_reduce_a_position(self) -> None:
+    def test_a_market_order_takes_an_absurd_offer_only_with_the_override(self) -> None:
         symbol, price = self.contract("-2450-C")
         self.offer(symbol, 1, price)
         self.take(symbol, 1)
         patiently(self.taker.create_order, symbol, "limit", "sell", 1, 2 * price)
-        with self.assertRaisesRegex(ccxt.InvalidOrder, "far from the mark"):
-            self.maker.create_order(symbol, "market", "buy", 1)
-        closed = patiently(self.maker.create_order, symbol, "market", "buy", 1, None, {"reduceOnly": True})
+        for params in ({}, {"reduceOnly": True}):
+            with self.assertRaisesRegex(ccxt.InvalidOrder, "far from the mark"):
+                self.maker.create_order(symbol, "market", "buy", 1, None, params)
+        meant = {"reduceOnly": True, "allowFarPrice": True}
+        closed = patiently(self.maker.create_order, symbol, "market", "buy", 1, None, meant)
         self.assertEqual(closed["filled"], 1)
 
     def test_a_refused_order_leaves_its_client_id_free(self) -> None:

@@ -45,9 +45,9 @@ class QueryTests(unittest.TestCase):
         future, put = self.client.instrument("ETH-22APR26"), "ETH-24JUN26-3000-P"
         stop = n.Stop.market(future, "sell", 1, 1000)
         bracket = n.OneCancelsOther(n.Place(future.name, "sell", 1, 9000), stop)
-        execute(self.maker, bracket, n.Stop(n.Place(put, "sell", 1, 1), 9000, source="index"))
+        execute(self.maker, bracket, n.Stop(n.Place(put, "sell", 1, 100), 9000, source="index"))
         triggers = self.client.account(self.maker.account).details.triggers
-        self.assertEqual([(row.when, row.price) for row in triggers], [("atOrBelow", 990), ("atOrAbove", 1)])
+        self.assertEqual([(row.when, row.price) for row in triggers], [("atOrBelow", 990), ("atOrAbove", 100)])
         execute(self.maker, n.Cancel(all=True))
 
     def test_an_amendment_keeps_the_quantity_and_the_total_fill(self) -> None:
