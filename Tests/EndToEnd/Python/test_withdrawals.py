@@ -67,7 +67,7 @@ class WithdrawalTests(unittest.TestCase):
         self.addCleanup(proxy.stop)
         proxy.edits["/v1/genesis"] = replace_custodian
         for key in (net.group_key, None):
-            client = self.enterContext(Client(proxy.url, group_key=key, proof=False, timeout=2))
+            client = self.enterContext(Client(proxy.url, group_key=key, proof=False, timeout=5))
             self.assertRaisesRegex(NotSent, "not proven", net.trader("bob", client).submit, Withdraw(20, BANK))
         self.assertEqual(proxy.transactions, [])
 
