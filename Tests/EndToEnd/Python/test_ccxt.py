@@ -237,7 +237,7 @@ class CcxtOrderTests(TwoTraders):
             ({"stopLossPrice": low}, "atOrBelow", True),
             ({"takeProfitPrice": high}, "atOrAbove", True),
         ):
-            level = price if "triggerPriceType" in params else next(iter(params.values()))
+            level: Any = price if "triggerPriceType" in params else next(iter(params.values()))
             order = self.offer(symbol, 1, level * 0.9, **params)
             expected = ("open", next(iter(params.values())), is_reducing)
             for found in (order, self.maker.fetch_order(order["id"])):
