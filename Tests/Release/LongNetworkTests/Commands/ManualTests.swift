@@ -47,7 +47,7 @@ extension NetworkTests {
       let page = try ManualPage(following: "docs/sealed-orders.md")
       try page.expect("Send a sealed order", /sealed +queued at \d+, closed at \d+, opened at \d+/)
       try page.expect("Send a sealed order", /BTC-22APR26 +buy +2 +0 +filled/)
-      try page.expect("Pin the group key", /BTC-22APR26 +\w+ +2 +3 +cancelled/)
+      try page.expect("Pin the group key", /BTC-22APR26 +2 +3 +cancelled/)
     }
 
     @Test func theRemoteTradingPageTradesThroughAURL() throws {

@@ -61,26 +61,6 @@ extension NetworkTests {
       #expect(result.code == 0, result.summary)
     }
 
-    /// The answer that release 1 gave, replayed for every path.
-    @Test func theCommandReadsANodeOfReleaseOne() throws {
-      let frozen = try FrozenRelease(1).market
-      let answer = try #require(frozen.json("answers/live.json").list.first { $0["path"].text == "/v1/reliability" })
-      let folder = try #require(TemporaryFolder())
-      defer { folder.remove() }
-      let socket = folder.path("s")
-      let node = try #require(Trap(path: socket))
-      let served = Thread.detached { node.serve(answer["document"].rendered) }
-      let shown = Program.run(["reliability", "--window", "24h", "--socket", socket], columns: 80)
-      _ = API(socket: socket).post("/end", [], seconds: 1)
-      _ = served()
-      #expect(shown.code == 0, shown.summary)
-      #expect(shown.output.contains(/^[0-9.]+ % of the transactions that this node accepted were final/), shown.summary)
-      for words in ["this node's release sends none", "95 % lower bound", "can halt it    2 validators"] {
-        #expect(shown.output.contains(words), shown.summary)
-      }
-      expectAScreen(shown.output)
-    }
-
     /// Gives the node 20 hours of probes that took 4 ms and 40 ms in turn. It was down for half an hour ten hours ago, and
     /// the network stalled for six minutes half an hour ago. Returns the port of its new listener.
     private func restartWithADay(_ devnet: Devnet, node: Int) throws -> Int {

@@ -159,8 +159,8 @@ extension NetworkTests {
         "combo", "create", "--leg", "\(legs[0]):1", "--leg", "\(legs[1]):-1", "--key", devnet.keyPath("bob"),
       ])
       let combo = created["combos"][0].text
-      try place("sell", "1", at: 0, by: "maker2", in: combo)
-      let receipt = try place("buy", "1", at: 0, by: "bob", in: combo)
+      try place("sell", "1", at: 0, by: "maker2", in: combo, ["--allow-far-price"])
+      let receipt = try place("buy", "1", at: 0, by: "bob", in: combo, ["--allow-far-price"])
       #expect(receipt["fills"].list.map { $0["side"].text } == ["buy", "sell"])
       let height = receipt["height"].integer
       for (leg, fill) in zip(legs, receipt["fills"].list) {
