@@ -7,7 +7,7 @@ public import Primitives
 struct MarkedPrices: Sendable {
   /// A price this many times the mark, or this small a part of it, has probably gained or lost a digit.
   private static let slipFactor: Int128 = 5
-  /// Such a price counts as far at this part of the usual tolerance, so that cheap options and spreads are guarded too.
+  /// Such a price counts as far at this part of the urgent tolerance, so that cheap options and spreads are guarded too.
   private static let slipToleranceDivisor: Int128 = 10
 
   var mark: Price
@@ -16,10 +16,13 @@ struct MarkedPrices: Sendable {
   /// How many contracts one unit has: 1, or the sum of a combo's ratios without their signs.
   private var contracts: Int128 = 0
 
-  /// How much worse than the mark a price can be before it counts as far. It is half the mark, but at most 5 % of the index.
-  /// It is at least 0.2 % of the index for each contract, and at least two ticks.
-  private var tolerance: Int128 { max(min(abs(Int128(mark)) / 2, index / 20), contracts * index / 500, 2 * tick) }
-  private var slipTolerance: Int128 { max(tolerance / Self.slipToleranceDivisor, 2 * tick) }
+  /// 0.2 % of the index for each contract, and two ticks.
+  private var toleranceMin: Int128 { max(contracts * index / 500, 2 * tick) }
+  /// How much worse than the mark a price can be before it counts as far: a quarter of the mark, but at most 1.5 % of the index.
+  private var tolerance: Int128 { max(min(abs(Int128(mark)) / 4, index * 3 / 200), toleranceMin) }
+  /// For an order that has to trade in a fast market: half the mark, but at most 5 % of the index.
+  private var urgentTolerance: Int128 { max(min(abs(Int128(mark)) / 2, index / 20), toleranceMin) }
+  private var slipTolerance: Int128 { max(urgentTolerance / Self.slipToleranceDivisor, 2 * tick) }
 
   /// From a node's document of a contract; nil while it has no mark.
   init?(contract: JSONValue) {
@@ -48,9 +51,9 @@ struct MarkedPrices: Sendable {
   ///
   /// An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and the
   /// mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that too, so
-  /// those within a tenth of the tolerance pass.
+  /// those within a tenth of the urgent tolerance pass.
   func isUnturnedAmendment(from former: Price, to price: Price, for side: Side) -> Bool {
-    guard abs(Int128(price) - Int128(mark)) * 10 > tolerance else { return false }
+    guard abs(Int128(price) - Int128(mark)) * 10 > urgentTolerance else { return false }
     let references = [former, mark]
     let isReversed = references.allSatisfy { $0.signum() * price.signum() < 0 }
     let isMultiplied = references.allSatisfy {
@@ -60,8 +63,8 @@ struct MarkedPrices: Sendable {
   }
 
   /// Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing.
-  func isFar(_ price: Price, for side: Side) -> Bool {
-    loss(at: price, for: side) > tolerance || isSlip(price, for: side)
+  func isFar(_ price: Price, for limit: PriceLimit) -> Bool {
+    loss(at: price, for: limit.side) > (limit.isUrgent ? urgentTolerance : tolerance) || isSlip(price, for: limit.side)
   }
 
   /// Whether a price is so far that it is off by a factor of five or has the wrong sign.

@@ -37,6 +37,15 @@ public struct PriceLimit: Sendable {
     }
   }
 
+  /// A trigger, and an exit that trades at once, are needed just when the book is far from the mark.
+  var isUrgent: Bool {
+    switch use {
+    case .triggered: true
+    case .immediate: isReduceOnly
+    case .resting, .binding: false
+    }
+  }
+
   init(_ instrument: InstrumentID, _ side: Side, _ price: Price, _ use: Use, isReduceOnly: Bool = false) {
     legs = [ComboLeg(instrument: instrument, ratio: 1)]
     self.side = side

@@ -69,16 +69,16 @@ struct PriceRule {
     let coinPrice = coinPrice(in: limit, mark: prices.mark)
     if case .triggered(let level?) = limit.use {
       prices.mark = level
-      guard prices.isFar(limit.price, for: limit.side) else { return nil }
+      guard prices.isFar(limit.price, for: limit) else { return nil }
       return coinPrice
         ?? Objection(remark: "\(trade) \(limit.price.usdText) is far from its trigger at \(level.usdText)")
     }
     // Nobody knows what an option will be worth at a level of the index, so only a slipped digit shows.
     if limit.use == .triggered(level: nil), !prices.isSlip(limit.price, for: limit.side) { return coinPrice }
-    guard prices.isFar(limit.price, for: limit.side) else { return nil }
+    guard prices.isFar(limit.price, for: limit) else { return nil }
     var worst = limit.price
     if let reach = reach(of: limit, booksSince: booksSince) {
-      guard let price = reach.worstPrice, prices.isFar(price, for: limit.side) else { return nil }
+      guard let price = reach.worstPrice, prices.isFar(price, for: limit) else { return nil }
       worst = price
     }
     return coinPrice ?? Objection(remark: "\(trade) \(worst.usdText) is far from the mark of \(prices.mark.usdText)")

@@ -43,6 +43,11 @@ class Limit(NamedTuple):
         """
         return self.use == "immediate" or (self.use == "resting" and self.is_reduce_only and self.taking > 0)
 
+    @property
+    def is_urgent(self) -> bool:
+        """A trigger, and an exit that trades at once, are needed just when the book is far from the mark."""
+        return self.use == "triggered" or (self.use == "immediate" and self.is_reduce_only)
+
 
 def volatility_orders_in(actions: Iterable[Action]) -> list[tuple[Place, Volatility]]:
     return [(each, each.price) for each in actions if isinstance(each, Place) and isinstance(each.price, Volatility)]

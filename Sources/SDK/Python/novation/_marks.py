@@ -12,6 +12,7 @@ from typing import Any, NamedTuple, Self
 
 from ._actions import Amend
 from ._errors import InvalidInput
+from ._limits import Limit
 from ._model import Document
 from ._process import cached_property
 from ._wire import CONTRACTS, DOLLARS, to_units
@@ -23,7 +24,7 @@ Read = Callable[[str, dict[str, str]], Awaitable[Document]]
 LEVELS_MAX: int = 100
 # A price this many times the mark, or this small a part of it, has probably gained or lost a digit.
 _SLIP_FACTOR: int = 5
-# Such a price counts as far at this part of the usual tolerance, so that cheap options and spreads are guarded too.
+# Such a price counts as far at this part of the urgent tolerance, so that cheap options and spreads are guarded too.
 _SLIP_TOLERANCE_DIVISOR: int = 10
 # Nothing reports the end of an order to the memory, so it starts again when it is full.
 _ORDERS_MAX: int = 50_000
@@ -63,18 +64,28 @@ class MarkedPrices(NamedTuple):
         return cls(mark, index_price, tick, contracts)
 
     @property
-    def tolerance(self) -> int:
-        """Half the mark, but at most 5 % of the index. At least 0.2 % of the index for each contract, and two ticks."""
-        least = max(self.contracts * self.index_price // 500, 2 * self.tick)
-        return max(min(abs(self.mark) // 2, self.index_price // 20), least)
+    def urgent_tolerance(self) -> int:
+        """For an order that has to trade in a fast market: half the mark, but at most 5 % of the index."""
+        return max(min(abs(self.mark) // 2, self.index_price // 20), self._least_tolerance)
 
-    def is_far(self, price: int, side: str) -> bool:
+    @property
+    def _tolerance(self) -> int:
+        """A quarter of the mark, but at most 1.5 % of the index."""
+        return max(min(abs(self.mark) // 4, self.index_price * 3 // 200), self._least_tolerance)
+
+    @property
+    def _least_tolerance(self) -> int:
+        """0.2 % of the index for each contract, and two ticks."""
+        return max(self.contracts * self.index_price // 500, 2 * self.tick)
+
+    def is_far(self, price: int, limit: Limit) -> bool:
         """Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing."""
-        return self._loss(price, side) > self.tolerance or self.is_slip(price, side)
+        tolerance = self.urgent_tolerance if limit.is_urgent else self._tolerance
+        return self._loss(price, limit.side) > tolerance or self.is_slip(price, limit.side)
 
     def is_slip(self, price: int, side: str) -> bool:
         """Whether a price is so far that it is off by a factor of five or has the wrong sign."""
-        if self._loss(price, side) <= max(self.tolerance // _SLIP_TOLERANCE_DIVISOR, 2 * self.tick):
+        if self._loss(price, side) <= max(self.urgent_tolerance // _SLIP_TOLERANCE_DIVISOR, 2 * self.tick):
             return False
         # To buy a combo with a negative mark is to sell its opposite.
         size = -price if self.mark < 0 else price

@@ -78,19 +78,19 @@ class PriceRule:
         trade, listing = f"{limit.side}ing {subject} at", self._memory.listing(subject)
         coin_price = _coin_price(limit, prices.mark, listing)
         if limit.level is not None:
-            if not prices._replace(mark=limit.level).is_far(limit.price, limit.side):
+            if not prices._replace(mark=limit.level).is_far(limit.price, limit):
                 return None
             remark = f"{trade} {decimal_text(limit.price)} is far from its trigger at {decimal_text(limit.level)}"
             return coin_price or Objection(remark)
         # Nobody knows what an option will be worth at a level of the index, so only a slipped digit shows.
         if limit.use == "triggered" and not prices.is_slip(limit.price, limit.side):
             return coin_price
-        if not prices.is_far(limit.price, limit.side):
+        if not prices.is_far(limit.price, limit):
             return None
         worst = limit.price
         if listing and limit.is_excusable and self._memory.read_at(subject) >= books_since:
             price = _reach(limit, listing)
-            if price is None or not prices.is_far(price, limit.side):
+            if price is None or not prices.is_far(price, limit):
                 return None
             worst = price
         remark = f"{trade} {decimal_text(worst)} is far from the mark of {decimal_text(prices.mark)}"
@@ -162,9 +162,9 @@ def _is_unturned_amendment(former: int, price: int, side: str, prices: MarkedPri
 
     An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and
     the mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that
-    too, so those within a tenth of the tolerance pass.
+    too, so those within a tenth of the urgent tolerance pass.
     """
-    if abs(price - prices.mark) * 10 <= prices.tolerance:
+    if abs(price - prices.mark) * 10 <= prices.urgent_tolerance:
         return False
     references = (former, prices.mark)
     is_reversed = all(price * each < 0 for each in references)
