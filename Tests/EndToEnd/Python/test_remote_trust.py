@@ -146,6 +146,24 @@ class RemoteTrustTests(unittest.TestCase):
         for _ in range(2):
             self.assertEqual(self.command("transfer", *words, code=1)["error"]["code"], "unknownAccount")
 
+    def test_a_sender_s_receipt_has_the_transfers_that_were_signed(self) -> None:
+        bob, nobody = self.bob(), Transfer(Key(os.urandom(32)).public, 1)
+        honest = execute(bob, nobody, self.payment, best_effort=True, proof=False).document["payments"]
+        self.assertEqual([(row["action"], row["amount"]) for row in honest], [(1, "1.000000")])
+        for lie in ([{**honest[0], "amount": "1000.000000", "recipient": OTHER}], [], honest * 2):
+            self.proxy.edits["/v1/transactions"] = methodcaller("update", payments=lie)
+            receipt = execute(bob, nobody, self.payment, best_effort=True)
+            self.assertEqual(receipt.document["payments"], honest)
+            self.assertEqual([(row.amount, row.recipient) for row in receipt.payments], [(1, self.payee)])
+
+    def test_an_account_s_proof_is_verified_before_it_is_printed(self) -> None:
+        query, path = ("query", "account", self.payee, "--proof"), f"/v1/accounts/{self.payee}"
+        self.assertEqual(self.command(*query)["account"], self.payee)
+        other = self.direct.account(self.bob().account, proof=True).document
+        for lie in ({"balance": "1.000000"}, {"proof": None}, other):
+            self.proxy.edits[path] = methodcaller("update", lie)
+            self.command(*query, code=1, says="not proven")
+
     def test_a_lookup_shows_only_what_is_proven(self) -> None:
         sent = self.pay()["transaction"]
         path, client = f"/v1/transactions/{sent}", self.connect()
@@ -155,7 +173,7 @@ class RemoteTrustTests(unittest.TestCase):
         self.proxy.edits[path] = lambda receipt: receipt["payments"][0].update(amount="1000.000000")
         self.assertEqual(self.command("query", "transaction", sent)["payments"][0]["amount"], "1.000000")
         inflated = client.receipt(sent)
-        self.assertEqual(inflated and inflated.payments, [])
+        self.assertEqual(inflated and [payment.amount for payment in inflated.payments], [Decimal(1)])
 
         lies: list[dict[str, Any]] = [{"proof": None}, {"height": 1}, {"withdrawals": [7], "proof": None}]
         for lie in lies:

@@ -1,16 +1,12 @@
 """What a receipt's proof settles about a transaction. Each check raises `ProofError`."""
 
-from dataclasses import replace
-
-from ._account_actions import Transfer
-from ._actions import encode_actions
-from ._documents import Document, Payment, Receipt
+from ._documents import Document, Receipt
 from ._errors import ProofError, malformed_as
-from ._names import Names
 from ._records import is_admitted
 from ._transaction import Transaction
 from ._trees import require
 from ._verifier import Verifier, inclusion_of
+from ._wire import DOLLARS, from_units
 
 # Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected like this.
 _REJECTIONS_OF_COPIES: frozenset[str] = frozenset({"nonceUsed", "nonceOutOfWindow", "expired"})
@@ -21,7 +17,7 @@ def may_be_of_copy(receipt: Receipt) -> bool:
     return receipt.rejection in _REJECTIONS_OF_COPIES and receipt.envelope is None and not _shows_admission(receipt)
 
 
-def check_answer(receipt: Receipt, sent: Transaction, verifier: Verifier) -> None:
+def answered(receipt: Receipt, sent: Transaction, verifier: Verifier) -> Receipt:
     """For the sender, whose repeated client ID is answered with the receipt of the first transaction."""
     _check_outcome(receipt, verifier)
     if receipt.transaction != sent.hash:
@@ -29,15 +25,15 @@ def check_answer(receipt: Receipt, sent: Transaction, verifier: Verifier) -> Non
         require(first is not None and sent.repeats(first), "this is the receipt of another transaction")
         # One that was not admitted has left the client ID free, and could be anybody's imitation.
         require(_shows_admission(receipt), "this is the rejection of another transaction")
+    return _with_signed_transfers(receipt, sent) or receipt
 
 
 def looked_up(document: Document, verifier: Verifier) -> Receipt:
     """For a reader who may not know what the transaction asked. Its payments stay only if the proof shows them."""
     receipt = Receipt.read(document)
     _check_outcome(receipt, verifier)
-    if not receipt.payments or _are_signed_transfers(receipt.payments, receipt):
-        return receipt
-    return replace(receipt, payments=[], document={name: document[name] for name in document if name != "payments"})
+    signed = _signed(receipt)
+    return (signed and _with_signed_transfers(receipt, signed)) or _with_payments(receipt, [])
 
 
 def _check_outcome(receipt: Receipt, verifier: Verifier) -> None:
@@ -64,12 +60,22 @@ def _signed(receipt: Receipt) -> Transaction | None:
     return signed if signed and signed.hash == receipt.transaction else None
 
 
-def _are_signed_transfers(payments: list[Payment], receipt: Receipt) -> bool:
-    """This package decodes no actions, so it can recognise only a transaction that consists of these transfers."""
-    signed = _signed(receipt)
-    if signed is None or receipt.rejection or receipt.refused:
-        return False
-    if any(payment.kind != "transfer" or payment.account != signed.account for payment in payments):
-        return False
-    transfers = [Transfer(payment.recipient or "", payment.amount) for payment in payments]
-    return signed.consists_of(encode_actions(transfers, Names([])))
+def _with_signed_transfers(receipt: Receipt, signed: Transaction) -> Receipt | None:
+    """The receipt with the payments that were signed and have executed. None unless all actions are transfers."""
+    rows: list[Document] = [
+        {
+            "action": index,
+            "kind": "transfer",
+            "amount": f"{from_units(amount, DOLLARS):.{DOLLARS}f}",
+            "account": signed.account,
+            "recipient": recipient.hex(),
+        }
+        for index, (recipient, amount) in enumerate(signed._transfers)
+    ]
+    executed = [row for row in rows if receipt.rejection is None and row["action"] not in receipt.refused]
+    return _with_payments(receipt, executed) if rows else None
+
+
+def _with_payments(receipt: Receipt, rows: list[Document]) -> Receipt:
+    document = {name: value for name, value in receipt.document.items() if name != "payments"}
+    return Receipt.read({**document, "payments": rows} if rows else document)

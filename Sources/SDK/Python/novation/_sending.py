@@ -7,7 +7,7 @@ from ._failover import Attempts, Pool
 from ._node import Failure, Node, Request
 from ._outcomes import Rejected, Unknown
 from ._pin import Pin
-from ._proven_receipts import check_answer, may_be_of_copy
+from ._proven_receipts import answered, may_be_of_copy
 from ._transaction import Transaction
 from ._trees import require
 
@@ -71,7 +71,7 @@ class Sender:
                 if proof and not receipt.document.get("proof"):
                     raise Failure(f"{node.name}: the receipt has no proof yet", "notCertified", is_temporary=True)
                 if proof and self._pin.verifier:
-                    check_answer(receipt, transaction, self._pin.verifier)
+                    return answered(receipt, transaction, self._pin.verifier)
                 return receipt
         except (ReadError, ProofError) as error:
             raise Failure(f"{node.name}: {error}", "badResponse", is_temporary=False) from None

@@ -16,6 +16,8 @@ _NONCE: slice = slice(97, 105)
 _EXPIRY: slice = slice(105, 113)
 _CLIENT_ID: int = 113
 _SIGNATURE_BYTES: int = 64
+_TRANSFER: struct.Struct = struct.Struct("<B32sq")
+_TRANSFER_TAG: int = 6
 # Without a client ID, and with an action of two bytes.
 _BYTES_MIN: int = _CLIENT_ID + 8 + _SIGNATURE_BYTES
 # A client ID is remembered for 211 s, and the two nonces can each be at another end of their window of 210 s.
@@ -59,9 +61,14 @@ class Transaction:
         """The ID of the account that it acts for."""
         return self.data[_ACCOUNT].hex()
 
-    def consists_of(self, actions: Sequence[bytes]) -> bool:
-        """Whether these encoded actions are all of its own."""
-        return self._actions == counted(actions)
+    @property
+    def _transfers(self) -> list[tuple[bytes, int]]:
+        """Each action's recipient and amount, if all are transfers. This package decodes no other action."""
+        body = self._actions[4:]
+        if len(body) % _TRANSFER.size:
+            return []
+        rows = list(_TRANSFER.iter_unpack(body))
+        return [row[1:] for row in rows] if all(row[0] == _TRANSFER_TAG for row in rows) else []
 
     @property
     def _actions(self) -> bytes:
