@@ -6,7 +6,7 @@ import Platform
 import Primitives
 
 extension ActionDocument {
-  /// It replaces the underlying's protection as a whole.
+  /// What it omits is 0, until `KeptProtections` completes it.
   static func quoteProtection(_ entry: JSONValue, at place: String, _ terms: NetworkTerms) throws(CommandFailure)
     -> Protection
   {
@@ -27,7 +27,7 @@ extension ActionDocument {
     let values = [protection.quantity, protection.delta, protection.vega, Int64(trades)]
     for (name, value) in zip(limits, values) where value <= 0 {
       guard try fields.optionalText(name) == nil else {
-        throw fields.refusal(name, "must be above zero; omit it to set no such limit")
+        throw fields.refusal(name, "must be above zero; omit it to keep the present limit")
       }
     }
     guard values.contains(where: { $0 > 0 }) else {

@@ -19,6 +19,8 @@ public struct ActionDocument: Sendable {
   public var actions: [Action]
   /// The places of the actions with a trigger that does not say whether it is reduce-only. `ExitDefaults` decides that.
   var undecidedTriggers: [Int] = []
+  /// The places of the protections that give no freeze. `KeptProtections` completes them.
+  var protectionsWithoutFreeze: Set<Int> = []
 
   /// - Parameter cipher: Needed if the document `encryptsDestinations`.
   public init(_ document: JSONValue, terms: NetworkTerms, cipher: DestinationCipher? = nil) throws(CommandFailure) {
@@ -41,6 +43,7 @@ public struct ActionDocument: Sendable {
       } else {
         let action = try Self.action(entry, at: place, terms)
         if Self.leavesTriggerUndecided(entry, action) { undecidedTriggers.append(actions.count) }
+        if case .protect = action, entry["freeze"] ?? .null == .null { protectionsWithoutFreeze.insert(actions.count) }
         actions.append(action)
       }
     }

@@ -101,21 +101,17 @@ struct QuoteCommand: AsyncParsableCommand {
       try await signing.send { terms in
         let id = try terms.underlying(underlying)
         guard !off else { return [.protect(Protection(underlying: id, window: Self.defaultWindow))] }
-        let present = account["protections"]?.array?.first { (try? terms.underlying($0.text("underlying"))) == id }
-        return [.protect(try protection(of: id, replacing: present ?? .null))]
+        return [.protect(try protection(of: id, keeping: KeptProtections(of: account, terms: terms)))]
       }
     }
 
-    /// The network replaces a protection as a whole, and reads 0 as no limit. So what is omitted comes from the `present` one.
-    private func protection(of underlying: UnderlyingID, replacing present: JSONValue) throws -> Protection {
-      func kept(_ name: String, scale: Int) -> Int64 { Decimal.parse(present.text(name), scale: scale) ?? 0 }
-      let protection = Protection(
-        underlying: underlying, window: TimeSpan.parse(window ?? present.text("window")) ?? Self.defaultWindow,
-        quantity: quantity?.value ?? kept("quantity", scale: Decimal.quantityScale),
-        delta: delta?.value ?? kept("delta", scale: Decimal.quantityScale),
-        vega: vega?.value ?? kept("vega", scale: Decimal.moneyScale),
-        trades: trades ?? UInt32(clamping: present["trades"]?.integer ?? 0),
-        freeze: TimeSpan.parse(freeze ?? present.text("freeze")) ?? 0)
+    private func protection(of underlying: UnderlyingID, keeping kept: KeptProtections) throws -> Protection {
+      let given = Protection(
+        underlying: underlying, window: window.flatMap(TimeSpan.parse) ?? 0, quantity: quantity?.value ?? 0,
+        delta: delta?.value ?? 0, vega: vega?.value ?? 0, trades: trades ?? 0,
+        freeze: freeze.flatMap(TimeSpan.parse) ?? 0)
+      var protection = kept.completing(given, omitsFreeze: freeze == nil)
+      if protection.window == 0 { protection.window = Self.defaultWindow }
       guard protection.quantity > 0 || protection.delta > 0 || protection.vega > 0 || protection.trades > 0 else {
         throw CommandFailure(
           .failed, "the account has no limits in \(self.underlying) to keep",

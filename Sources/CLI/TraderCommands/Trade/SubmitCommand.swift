@@ -79,9 +79,14 @@ struct SubmitCommand: AsyncParsableCommand {
       timeout: options.timeout.timeout.duration)
     let named =
       seal.sealed ? document : try await ActionDocument.namingCombos(in: document, terms: terms, directory: directory)
-    let actions = try await ActionDocument(named, terms: terms, cipher: cipher).withExitDefaults(
+    var actions = try await ActionDocument(named, terms: terms, cipher: cipher).withExitDefaults(
       of: account ?? AccountID(opened.publicKey), at: options.api(isSealed: seal.sealed), terms: terms,
       isSealed: seal.sealed, timeout: options.timeout.timeout.duration)
+    if !seal.sealed {
+      actions = try await actions.withKeptProtections(
+        of: account ?? AccountID(opened.publicKey), at: options.api(isSealed: false), terms: terms,
+        timeout: options.timeout.timeout.duration)
+    }
     try await options.depositGuard?.check(document["actions"]?.array ?? [])
     try MisleadingValues.refuse(in: document)
     try await options.report(
