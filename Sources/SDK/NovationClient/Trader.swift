@@ -3,6 +3,7 @@ import Client
 public import NovationTypes
 import Platform
 import Primitives
+import Sodium
 
 /// Signs and sends transactions for one account. It keeps no state, so any number of tasks can share it.
 public struct Trader: Sendable {
@@ -57,7 +58,8 @@ public struct Trader: Sendable {
     let parsed = try parse(actions, mode, clientID: clientID)
     do throws(CommandFailure) {
       try parsed.requireDecidedTriggers(because: "`sign` cannot read the account")
-      try prices?.checkFromMemory(parsed.actions, of: accountID, clientID: clientID, advice: "call `check` first")
+      try prices?.checkFromMemory(
+        parsed.actions, of: accountID, signer: key.key.publicKey, clientID: clientID, advice: "call `check` first")
     } catch {
       throw .invalid(error.description)
     }
@@ -151,7 +153,7 @@ public struct Trader: Sendable {
 
   private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool) async throws(NovationError) {
     do throws(CommandFailure) {
-      try await prices?.check(actions, of: accountID, clientID: clientID, isSealed: isSealed)
+      try await prices?.check(actions, of: accountID, signer: key.key.publicKey, clientID: clientID, isSealed: isSealed)
     } catch {
       throw error.code == .unreachable ? .unreachable(error.description) : .invalid(error.description)
     }

@@ -179,6 +179,7 @@ class InputTests(unittest.TestCase):
             (CreateCombo({CALL: -1, HIGH: 1}), "would sell what you entered"),
             (Transfer("alice", 1), "64 hexadecimal"),
             (Withdraw(1, ""), "destination"),
+            (Withdraw(1, " \t"), "destination is blank"),
             ([Lease(1)], "not list"),
         ]
         for action, message in cases:

@@ -150,6 +150,18 @@ class GuardTests(unittest.TestCase):
         self.assertRaisesRegex(n.InvalidInput, "far from the mark of 5", sender.submit, n.Place(CALL, "sell", 1, "0.5"))
         self.assertEqual(execute(sender, n.Place(CALL, "sell", "0.1", 2)).orders[0].state, "open")
 
+    def test_a_reversed_spread_is_refused_as_it_was_entered(self) -> None:
+        _, sender = self.behind_proxy()
+        order = n.Place.spread({name: -ratio for name, ratio in LEGS.items()}, "buy", 1, -138)
+        with self.assertRaisesRegex(n.InvalidInput, "buying these legs at -138 is far from the mark of -1"):
+            execute(sender, order)
+
+    def test_cash_beside_positions_is_free_among_one_owners_accounts(self) -> None:
+        _, sender = self.behind_proxy()
+        sender.sign(n.TransferPositions(sender._key.sub_account(32), {CALL: 1}, 5000))
+        with self.assertRaisesRegex(n.InvalidInput, "on top of these positions"):
+            sender.sign(n.TransferPositions("ab" * 32, {CALL: 1}, 5000))
+
     def test_an_amendment_without_a_price_keeps_it(self) -> None:
         order = execute(self.sender, n.Place(CALL, "buy", 2, "100.3")).orders[0].id
         amended = execute(self.sender, n.Amend(order=order, quantity=1)).orders[0]

@@ -38,6 +38,8 @@ class InterchainTests(unittest.TestCase):
     def test_a_swap_is_locked_and_claimed(self) -> None:
         secret, payer = bytes(range(32)), self.alice.account
         lock = sha256(secret).hexdigest()
+        with self.assertRaisesRegex(n.InvalidInput, "a lock of 48 seconds"):
+            self.alice.submit(n.SwapLock(self.bob.account, lock, 500, 48))
         locked = execute(self.alice, n.SwapLock(self.bob.account, lock, 500, 86_400))
         (found,) = self.client.swaps(payer)
         self.assertEqual((found.hash, found.recipient, found.amount), (lock, self.bob.account, 500))

@@ -115,7 +115,7 @@ coins sendrawtransaction "$(docs/examples/spend_swap.py "$D/lock.json" "$FUNDED"
 
 echo "-- the dollar claim keeps the secret from a lock that is late, short or for somebody else"
 new_secret 32
-novation swap lock --to bob --amount 70 --hash "$HASH" --for 30m --key alice
+novation swap lock --to bob --amount 70 --hash "$HASH" --for 30m --no-strict --key alice
 refused "in less than 1h" claim --amount 70 --group-key "$KEY" --key bob
 refused "holds only 70" claim --amount 70.000001 --at-least 10m --group-key "$KEY" --key bob
 refused "the lock pays" claim --amount 70 --at-least 10m --group-key "$KEY" --key alice
@@ -162,13 +162,13 @@ refused "inputs" spend alice --secret-file "$D/secret" --amount 1
 
 novation swap lock --to bob --amount 30 --hash "$(digest "$D/revealed")" --for 1h --key alice
 refused tooEarly novation swap refund --hash "$(digest "$D/revealed")" --key alice --json
-novation swap lock --to bob --amount 40 --hash "$HASH" --for 1s --key alice
+novation swap lock --to bob --amount 40 --hash "$HASH" --for 1s --no-strict --key alice
 eventually novation swap refund --hash "$HASH" --key alice
 equal "$(change "$before" alice)" -30.000000
 refused "no open lock" claim --revealed --key bob
 
 echo "-- a public secret claims a lock past its deadline, with any key"
-novation swap lock --to bob --amount 5 --hash "$HASH" --for 1s --key alice
+novation swap lock --to bob --amount 5 --hash "$HASH" --for 1s --no-strict --key alice
 sleep 1
 claim --revealed --key alice
 equal "$(change "$before" alice)" -35.000000

@@ -31,7 +31,7 @@ final class MainNetwork {
       ["genesis", "create", genesis, "--name", "market", "--network", kind] + options
         + ["--custodian", account("custodian"), "--listing-authority", account("listing")]
         + underlyings.flatMap { ["--underlying", $0] })
-    for name in traders { try succeed(["genesis", "add", genesis, "--account", account(name), "--amount", "1000000"]) }
+    for name in traders { try succeed(["genesis", "add", genesis, "--account", key(name), "--amount", "1000000"]) }
     for node in 0..<validators {
       let address = "127.0.0.1:\(Ports.reserve())"
       let identity = try succeed(["init", "--home", home(node), "--unencrypted", "--listen", address, "--json"])

@@ -70,7 +70,8 @@ package struct SubmitOptions: ParsableArguments {
         Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
     }
     let principal = account ?? AccountID(key.publicKey)
-    try await priceGuard(terms)?.check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true)
+    try await priceGuard(terms)?.check(
+      actions, of: principal, signer: key.publicKey, clientID: clientID, isSealed: seal?.sealed == true)
     if let seal, seal.sealed {
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)

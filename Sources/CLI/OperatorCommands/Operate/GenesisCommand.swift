@@ -151,7 +151,7 @@ struct GenesisCommand: ParsableCommand {
       discussion: """
         For a validator, give --validator NAME --key PUBLICKEY --address HOST:PORT. The optional operator details \
         let `novation reliability` report how few operators could halt the network. For an account, give \
-        --account PUBLICKEY --amount USD. Either changes the chain ID.
+        --account ADDRESS --amount USD. Either changes the chain ID.
         """)
 
     @Argument(help: "Genesis file.") var file: String
@@ -159,8 +159,9 @@ struct GenesisCommand: ParsableCommand {
     @Option(help: "The validator's public identity key.", transform: IDArgument.read) var key: String?
     @Option(help: "Address at which peers reach the validator: HOST:PORT.") var address: String?
     @OptionGroup var about: OperatorOptions
-    @Option(help: "Account to fund.") var account: String?
+    @Option(help: "Account to fund: an address (novation1...) or a key's name.") var account: String?
     @Option(help: "Opening balance in USD.") var amount: String?
+    @OptionGroup var strictness: StrictFlag
 
     func validate() throws {
       let isValidator = validator != nil && key != nil && address != nil && account == nil && amount == nil
@@ -179,6 +180,11 @@ struct GenesisCommand: ParsableCommand {
         if let validator, let key, let address {
           try genesis.add(.init(name: validator, key: PublicKey.spelledOut(key), address: address, data: about.data()))
         } else if let account, let amount {
+          if strictness.isStrict, genesis.network != "test", AccountID(hex: TypedID.digits(account)) != nil {
+            throw CommandFailure(
+              .failed, "hexadecimal digits have no checksum, and nobody could reach the balance of a mistyped account",
+              hint: "give the address that `novation key show` prints, or add --no-strict")
+          }
           try genesis.fund(PublicKey.spelledOut(account), amount: amount)
         }
         try genesis.save(to: file, replacing: true)

@@ -32,9 +32,13 @@ struct SwapCommand: AsyncParsableCommand {
     @Option(help: "New file for the secret, which this command chooses.", completion: .file()) var secretFile: String?
     @Option(help: "SHA-256 hash of a secret that the other party chose.") var hash: HashArgument?
     @Option(
-      name: .customLong("for"), help: "Time until a refund is possible, up to 30d. (default with --secret-file: 48h)")
+      name: .customLong("for"),
+      help: "Time until a refund is possible, from 1h to 30d. (default with --secret-file: 48h)")
     var span: String?
     @OptionGroup var signing: SigningOptions
+
+    /// What `swap claim` wants to be left on a lock.
+    private static let shortestSpan: Timestamp = 3600 * Duration64.second
 
     private var duration: Timestamp? {
       TimeSpan.parse(span ?? "48h").flatMap { SwapLocks.durations.contains($0) ? $0 : nil }
@@ -50,7 +54,11 @@ struct SwapCommand: AsyncParsableCommand {
           theirs, the secret's holder can take both.
           """)
       }
-      if duration == nil { throw ValidationError("--for must be from 1s to 30d, such as 48h.") }
+      guard let duration else { throw ValidationError("--for must be from 1s to 30d, such as 48h.") }
+      if duration < Self.shortestSpan, signing.submit.isStrict {
+        throw ValidationError(
+          "--for is under 1h, so the lock ends before coins can be confirmed. Check its unit, or add --no-strict.")
+      }
     }
 
     func run() async throws {

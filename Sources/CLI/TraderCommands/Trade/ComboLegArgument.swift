@@ -37,7 +37,9 @@ extension [ComboLegArgument] {
     }
   }
 
-  func spread(_ terms: NetworkTerms) throws -> Spread {
-    try Spread(map { ComboLeg(instrument: try terms.instrument($0.instrument), ratio: $0.ratio ?? 1) })
+  func legs(_ terms: NetworkTerms) throws -> [ComboLeg] {
+    try map { ComboLeg(instrument: try terms.instrument($0.instrument), ratio: $0.ratio ?? 1) }
   }
+
+  func spread(_ terms: NetworkTerms) throws -> Spread { try Spread(legs(terms)) }
 }

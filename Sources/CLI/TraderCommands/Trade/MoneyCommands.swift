@@ -18,7 +18,8 @@ struct TransferCommand: AsyncParsableCommand {
         novation transfer --to alice/1 --position BTC-27MAR26-100000-C:-0.5 --position BTC-27MAR26:0.5 --key alice
       """)
   @Option(help: "Recipient: a key name, a sub-account such as alice/1, an address or an account ID.") var to: String
-  @Option(help: "USD, at most 6 decimals. With positions, negative if the recipient pays: --amount=-200")
+  @Option(
+    help: "USD, at most 6 decimals. With positions, it is paid on top of their marks; negative if the recipient pays.")
   var amount: MoneyArgument?
   @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.", transform: PositionArgument.read)
   var position: [PositionArgument] = []
@@ -76,7 +77,8 @@ struct WithdrawCommand: AsyncParsableCommand {
 
     func run() async throws {
       let key = try signing.key.open(socket: signing.submit.socket.socket)
-      try await signing.send(with: key, clientID: clientId) { terms in
+      try await signing.send(with: key, clientID: clientId, adding: { _ in ["destination": .string(destination)] }) {
+        terms in
         let request = try WithdrawalRequest(
           of: amount.value, to: destination, source: source, isPublic: isPublic, terms: terms)
         let cipher = request.isEncrypted ? try await signing.submit.destinationCipher(for: key) : nil
@@ -88,7 +90,7 @@ struct WithdrawCommand: AsyncParsableCommand {
   struct Cancel: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "cancel", abstract: "Cancel a withdrawal that is not yet authorised.")
-    @Argument(help: "Withdrawal number.") var number: UInt64
+    @Argument(help: "Withdrawal number, as its receipt and `novation query withdrawals` show it.") var number: UInt64
     @OptionGroup var signing: SigningOptions
 
     func run() async throws { try await signing.send { _ in [.cancelWithdrawal(number: number)] } }

@@ -39,6 +39,15 @@ extension OrderCommand.Place {
     return order
   }
 
+  /// The guard sees the listed combo. If that differs from the entered legs, this throws its refusal for those.
+  func refuseAsEntered(after failure: CommandFailure) async throws {
+    guard !leg.isEmpty, let price, failure.message.contains(/^nothing was signed: (buying|selling)/),
+      let terms = try? await signing.terms(), !(try leg.spread(terms).isAsListed)
+    else { return }
+    let entered = PriceLimit(binding: side == .buy ? .buy : .sell, legs: try leg.legs(terms), at: price.value)
+    try await signing.submit.priceGuard(terms)?.check([entered])
+  }
+
   /// Says which legs an order in a combo buys and sells. A sealed order asks the node nothing.
   func legFacts() async -> [String: JSONValue] {
     guard !seal.sealed, instrument.uppercased().contains("COMBO"), let terms = try? await signing.terms(),

@@ -100,6 +100,7 @@ struct OrderCommand: AsyncParsableCommand {
       if let price, price.value < 0, leg.isEmpty, !instrument.uppercased().contains("COMBO") {
         throw ValidationError("--price is \(price), but only a combo's price may be negative.")
       }
+      if signing.submit.isStrict { try triggers.requireOTOForBracket(side == .buy ? .buy : .sell) }
       _ = try end()
     }
 
@@ -144,7 +145,12 @@ struct OrderCommand: AsyncParsableCommand {
     func run() async throws {
       let key = try signing.key.open(socket: signing.submit.socket.socket)
       let order = leg.isEmpty ? self : try await inCombo(signedBy: key)
-      try await order.send(signedBy: key)
+      do {
+        try await order.send(signedBy: key)
+      } catch let failure as CommandFailure {
+        try await refuseAsEntered(after: failure)
+        throw failure
+      }
     }
 
     private func send(signedBy key: any KeyHolder) async throws {

@@ -71,7 +71,7 @@ struct LiquidationCommand: AsyncParsableCommand {
 
 struct FundCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "fund", abstract: "Contribute to the mutual default fund, or pay into the house's own funds.",
+    commandName: "fund", abstract: "Contribute to the mutual default fund, or give money to the house for good.",
     subcommands: [Contribute.self, Withdraw.self, Insurance.self, HouseCapital.self])
 
   struct Contribute: AsyncParsableCommand {
@@ -94,8 +94,9 @@ struct FundCommand: AsyncParsableCommand {
   struct Withdraw: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "withdraw",
-      abstract: "Withdraw a contribution after its notice period, unless a pending loss could reach it.")
-    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+      abstract: "Withdraw a contribution after its notice period, unless a pending loss could reach it.",
+      discussion: "It returns to your account. To take cash out of the network, use `novation withdraw`.")
+    @Option(help: "USD of your contribution to the default fund, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
@@ -108,6 +109,8 @@ struct FundCommand: AsyncParsableCommand {
   /// GOV-6
   struct Gift: ParsableArguments {
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @Flag(name: .customLong("gift"), help: "Give the money away for good. Only a test network does not need this.")
+    var isMeant: Bool = false
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
 
@@ -115,28 +118,39 @@ struct FundCommand: AsyncParsableCommand {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
     }
 
-    func send(to fund: SystemAccount) async throws {
+    func send(to fund: SystemAccount, named name: String) async throws {
+      let gift = "a gift to \(name), which never comes back"
+      if !isMeant {
+        let status = try await signing.submit.api().read(RequestPath("status"), timeout: signing.duration)
+        guard status["network"]?.string == "test" else {
+          throw CommandFailure(
+            .failed, "nothing was signed: this is no deposit, but \(gift)", hint: "to give it away, add --gift")
+        }
+      }
       let version = try await signing.submit.api().read(RequestPath("parameters"), timeout: signing.duration)
       guard version["protocolVersion"]?.integer ?? 0 >= 3 else {
         throw CommandFailure(.failed, "this needs protocol version 3", hint: "nothing was sent")
       }
-      try await signing.send(clientID: clientId) { _ in [.transfer(to: fund.id, amount: amount.value)] }
+      try await signing.send(clientID: clientId, adding: { _ in ["note": .string("this is \(gift)")] }) { _ in
+        [.transfer(to: fund.id, amount: amount.value)]
+      }
     }
   }
 
   struct Insurance: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "insurance", abstract: "Pay into the insurance fund. The money never comes back.")
+      commandName: "insurance", abstract: "Make a gift to the insurance fund. It is no deposit, and never comes back.")
     @OptionGroup var gift: Gift
 
-    func run() async throws { try await gift.send(to: .insurance) }
+    func run() async throws { try await gift.send(to: .insurance, named: "the insurance fund") }
   }
 
   struct HouseCapital: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "house-capital", abstract: "Pay into the house's capital. The money never comes back.")
+      commandName: "house-capital",
+      abstract: "Make a gift to the house's capital. It is no deposit, and never comes back.")
     @OptionGroup var gift: Gift
 
-    func run() async throws { try await gift.send(to: .houseCapital) }
+    func run() async throws { try await gift.send(to: .houseCapital, named: "the house's capital") }
   }
 }

@@ -49,6 +49,17 @@ struct TriggerOptions: ParsableArguments {
     if let iceberg, iceberg.value <= 0 { throw ValidationError("--iceberg is \(iceberg), but must be above zero.") }
   }
 
+  /// Without --oto the two levels are those of the order itself. In a bracket's order, one of them has always been reached.
+  func requireOTOForBracket(_ side: Side) throws {
+    guard !isLinked, trigger == .mark, let stop, let takeProfit else { return }
+    guard side == .buy ? stop.value < takeProfit.value : stop.value > takeProfit.value else { return }
+    throw ValidationError(
+      """
+      To \(side == .buy ? "buy" : "sell") now and close at --stop or --take-profit, add --oto. Without it the order itself \
+      waits for these levels, and one has been reached already: check the side and the levels, or add --no-strict.
+      """)
+  }
+
   /// Tells the sender of a stop-market order what it will do, and its worst prices where it has fixed ones.
   func note(_ orderSide: Side, _ limits: StopMarketLimits, keepsTrying: Bool, isReduceOnly: Bool) -> String {
     let side = oto ? orderSide.opposite : orderSide

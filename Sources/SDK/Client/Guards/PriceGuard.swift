@@ -33,11 +33,11 @@ public final class PriceGuard: Sendable {
   ///
   /// A repetition of a signed `clientID` is not checked. Its first attempt may have executed and emptied the book, and the
   /// caller must get that receipt.
-  public func check(_ actions: [Action], of account: AccountID, clientID: UInt64?, isSealed: Bool)
-    async throws(CommandFailure)
-  {
+  public func check(
+    _ actions: [Action], of account: AccountID, signer: PublicKey? = nil, clientID: UInt64?, isSealed: Bool
+  ) async throws(CommandFailure) {
     guard !isRepetition(clientID, of: account) else { return }
-    let request = PricedRequest(actions, of: account)
+    let request = PricedRequest(actions, of: account, signer: signer)
     let start = ContinuousClock.now
     let patience = reader.rule.onlyReduces(request) ? min(timeout, Self.exitPatience) : timeout
     // A bracket's levels lie close to the price, so an old mark cannot pass them.
@@ -58,11 +58,11 @@ public final class PriceGuard: Sendable {
   }
 
   /// The same check on remembered marks, for a caller that cannot wait. `advice` says how to have them read.
-  public func checkFromMemory(_ actions: [Action], of account: AccountID, clientID: UInt64?, advice: String)
-    throws(CommandFailure)
-  {
+  public func checkFromMemory(
+    _ actions: [Action], of account: AccountID, signer: PublicKey, clientID: UInt64?, advice: String
+  ) throws(CommandFailure) {
     guard !isRepetition(clientID, of: account) else { return }
-    let request = PricedRequest(actions, of: account)
+    let request = PricedRequest(actions, of: account, signer: signer)
     let rule = reader.rule
     guard rule.hasMarks(for: request, since: .now - Self.offlineMemorySpan) else {
       let objection = PriceRule.Objection(remark: "there are no recent marks to check the prices with", advice: advice)

@@ -13,9 +13,11 @@ public struct PriceLimit: Sendable {
     case triggered(level: Price?)
     /// It binds its signer at exactly this price, as a firm quote does.
     case binding
+    /// Positions move at their marks, and the signer pays the price on top of that. The ratios are the quantities that it gets.
+    case besidePositions
   }
 
-  /// One leg with the ratio 1, except in a firm quote. That leg can be a combo.
+  /// One leg with the ratio 1, except in a firm quote or a position transfer. That leg can be a combo.
   let legs: [ComboLeg]
   let side: Side
   let price: Price
@@ -42,7 +44,7 @@ public struct PriceLimit: Sendable {
     switch use {
     case .triggered: true
     case .immediate: isReduceOnly
-    case .resting, .binding: false
+    case .resting, .binding, .besidePositions: false
     }
   }
 
@@ -52,6 +54,15 @@ public struct PriceLimit: Sendable {
     self.price = price
     self.use = use
     self.isReduceOnly = isReduceOnly
+  }
+
+  /// `sign` is 1 for the receiver of the positions, and -1 for their sender.
+  init(paying cash: Amount, beside positions: [MovedPosition], sign: Int64) {
+    legs = positions.map { ComboLeg(instrument: $0.instrument, ratio: max($0.quantity, -.max) * sign) }
+    side = .buy
+    price = cash
+    use = .besidePositions
+    isReduceOnly = false
   }
 
   /// A trade outside the books, in which the signer has this side.

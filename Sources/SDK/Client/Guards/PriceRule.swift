@@ -14,6 +14,8 @@ struct PriceRule {
     var advice: String = "check the side and the price, which is in USD per contract"
   }
 
+  private static let lotsPerContract: Int128 = 1000
+
   private let known: MarketMemory
   private let underlyings: [UnderlyingTerms]
 
@@ -59,6 +61,7 @@ struct PriceRule {
 
   func objection(to limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> Objection? {
     let subject = limit.instrument.map(name) ?? "these legs"
+    if limit.use == .besidePositions { return objectionToCash(in: limit) }
     if let objection = objectionToCombo(in: limit, named: subject) { return objection }
     guard var prices = prices(of: limit) else {
       // The network takes no order without a mark. What is signed outside the books can wait for one.
@@ -96,6 +99,22 @@ struct PriceRule {
       instrument, order.side, amendment.price, .resting(quantity), isReduceOnly: order.isReduceOnly)
     limit.formerPrice = order.price
     return limit
+  }
+
+  /// The positions count as one combo, of which the largest has the ratio 1. The cash makes its price worse than the mark.
+  private func objectionToCash(in limit: PriceLimit) -> Objection? {
+    let marked = limit.legs.map { prices(of: $0.instrument) }
+    guard var combo = MarkedPrices(legs: marked.map { (1, $0) }) else {
+      return Objection(remark: "a position has no mark", advice: "check that each is listed and has a price")
+    }
+    let largest = max(1, limit.legs.map { abs(Int128($0.ratio)) }.max() ?? 0)
+    let parts = zip(limit.legs, marked).map { Int128($0.ratio) * Int128($1?.mark ?? 0) / largest }
+    combo.mark = Price(clamping: parts.reduce(0, +))
+    let extra = Int128(limit.price) * Self.lotsPerContract / largest
+    guard combo.isFar(Price(clamping: Int128(combo.mark) + extra), for: limit) else { return nil }
+    return Objection(
+      remark: "paying \(limit.price.usdText) USD on top of these positions is far from the mark",
+      advice: "they are paid for at their marks anyway, so give only the difference as cash")
   }
 
   /// These can lie within the tolerance, or on the side of the mark that is never far.

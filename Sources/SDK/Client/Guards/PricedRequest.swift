@@ -15,7 +15,8 @@ struct PricedRequest {
   /// All new orders, with those of triggers.
   private(set) var orders: [PlaceOrder] = []
 
-  init(_ actions: [Action], of account: AccountID) {
+  /// `signer` is the key that owns the account, if the actions move positions.
+  init(_ actions: [Action], of account: AccountID, signer: PublicKey? = nil) {
     self.account = account
     for action in actions {
       switch action {
@@ -32,9 +33,22 @@ struct PricedRequest {
       case .quote(let quotes): for quote in quotes { add(quote) }
       case .negotiate(let uses):
         limits += uses.map { PriceLimit(binding: $0.quote.side.opposite, legs: $0.quote.legs, at: $0.quote.price) }
+      case .transferPositions(let transfer): add(transfer, paying: transfer.cash, sign: -1, signer: signer)
+      case .acceptPositions(let acceptance):
+        add(acceptance.transfer, paying: -max(acceptance.transfer.cash, -.max), sign: 1, signer: signer)
       default: break
       }
     }
+  }
+
+  /// Cash that the signer receives, or that stays with the same owner, is no loss.
+  private mutating func add(_ transfer: PositionTransfer, paying cash: Amount, sign: Int64, signer: PublicKey?) {
+    guard cash > 0, !transfer.positions.isEmpty else { return }
+    if let owner = signer.map({ AccountID($0) }) {
+      let own = [owner] + (1...Limits.maxSubAccounts).map { AccountID(subAccount: $0, of: owner) }
+      if own.contains(transfer.account) { return }
+    }
+    limits.append(PriceLimit(paying: cash, beside: transfer.positions, sign: sign))
   }
 
   private mutating func add(_ order: PlaceOrder) {

@@ -16,6 +16,9 @@ public struct WithdrawalRequest: Sendable {
   public init(of amount: Amount, to destination: String, source name: String?, isPublic: Bool, terms: NetworkTerms)
     throws(CommandFailure)
   {
+    if destination.allSatisfy(\.isWhitespace) {
+      throw CommandFailure(.failed, "the destination is blank, but must say where to pay")
+    }
     self.amount = amount
     self.destination = destination
     source = try terms.source(name)

@@ -49,6 +49,8 @@ class Withdraw(Action):
         """A trader checks the fields with this, and then replaces the bytes unless the destination is to be public."""
         if not isinstance(self.destination, str) or not 1 <= len(self.destination.encode()) <= 128:
             raise InvalidInput("destination must be a str of 1 to 128 bytes")
+        if self.destination.isspace():
+            raise InvalidInput("destination is blank, but must say where to pay")
         return self._encode_to(self.destination.encode())
 
     def _encode_to(self, destination: bytes) -> bytes:
@@ -147,7 +149,10 @@ class SetMarginMode(Action):
 
 @dataclass(frozen=True)
 class TransferPositions(Action):
-    """Moves positions, negative if short, and pays `cash` with them. Another owner must accept them first."""
+    """Moves positions, negative if short, at their marks. Another owner must accept them first.
+
+    `cash` is not their price: the sender pays it on top of the marks, or gets it if it is negative.
+    """
 
     to: str
     positions: Mapping[str, Amount]

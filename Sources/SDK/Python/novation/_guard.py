@@ -13,12 +13,14 @@ from typing import Protocol
 from ._actions import Action, Amend
 from ._errors import InvalidInput, NotSent, ReadError
 from ._exit_rule import objection_to_exits
-from ._limits import limit_of_maker, orders_in, volatility_orders_in
+from ._key import Key
+from ._limits import limit_of_maker, limit_of_spread, orders_in, volatility_orders_in
 from ._marks import MarketMemory, Read, is_combo
 from ._model import Document
 from ._names import Names
 from ._price_rule import Objection, PriceRule
 from ._rfq import FirmQuote
+from ._spread import Spread
 from ._triggers import OneTriggersOther
 
 _MEMORY_SECONDS: int = 60
@@ -47,10 +49,10 @@ class _Source(Protocol):
 class PriceGuard:
     """It serves one call. A check raises `InvalidInput` for a price that must not be signed."""
 
-    def __init__(self, client: _Source, account: str, client_id: int | None) -> None:
+    def __init__(self, client: _Source, account: str, signer: Key, client_id: int | None) -> None:
         self._client: _Source = client
         self._memory: MarketMemory = client._market
-        self._rule: PriceRule = PriceRule(client._market, client._names, account)
+        self._rule: PriceRule = PriceRule(client._market, client._names, account, signer)
         self._account: str = account
         self._client_id: int | None = client_id
         self._start: float = time.monotonic()
@@ -86,6 +88,12 @@ class PriceGuard:
         except ReadError as error:
             raise self._unreadable(error, ()) from None
         self._refuse(objection, ())
+
+    def refuse_as_entered(self, actions: Sequence[Action]) -> None:
+        """After a refusal. `check` sees a spread in its listed combo, which may have the other side and sign."""
+        for limit in filter(None, map(limit_of_spread, actions)):
+            if Spread(limit.legs, self._client._names).listed_legs != limit.legs:
+                self._refuse(self._rule.objection_to(limit, math.inf), actions)
 
     async def read_all_marks(self) -> None:
         await self._read_marks(self._read, (), self._start, sealed=True)

@@ -1,7 +1,7 @@
 """Swaps, links, shards and private books. Each action must be alone in its transaction, and signed by the owner."""
 
 import struct
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 
@@ -18,10 +18,13 @@ from ._wire import (
     money,
     sized,
     timestamp,
+    to_units,
     unsigned,
 )
 
 _SWAP, _LINK, _SHARD, _BOOK = 215, 216, 217, 219
+# What `novation swap claim` wants to be left on a lock.
+_LOCK_SECONDS_MIN: int = 3600
 
 
 def _action(system: int, tag: int, *fields: bytes) -> bytes:
@@ -48,6 +51,15 @@ class SwapLock(Action):
     def _encode(self, names: Names) -> bytes:
         terms = money(self.amount, "amount") + positive(self.seconds, SECONDS, "seconds")
         return _action(_SWAP, 0, account_bytes(self.to, "to"), hex32(self.hash, "hash"), terms)
+
+
+def require_claimable_locks(actions: Iterable[Action]) -> None:
+    for lock in (action for action in actions if isinstance(action, SwapLock)):
+        if to_units(lock.seconds, SECONDS, "seconds") < _LOCK_SECONDS_MIN * 10**SECONDS:
+            raise InvalidInput(
+                f"nothing was signed: a lock of {lock.seconds} seconds ends before coins can be confirmed; "
+                f"give at least {_LOCK_SECONDS_MIN}, or set trader.strict = False"
+            )
 
 
 @dataclass(frozen=True)

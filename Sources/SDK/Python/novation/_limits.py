@@ -3,7 +3,10 @@
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, NamedTuple
 
+from ._account_actions import AcceptPositions, TransferPositions
 from ._actions import Action, MassQuote, Place, Volatility
+from ._address import account_bytes
+from ._key import Key
 from ._names import canonical
 from ._rfq import FirmQuote, Negotiate
 from ._triggers import OneCancelsOther, OneTriggersOther, Trigger
@@ -13,11 +16,12 @@ from ._wire import CONTRACTS, DOLLARS, Amount, to_units
 # resting: it takes up to `taking` from the book, and then waits there for anybody to take it.
 # triggered: it becomes an order later.
 # binding: it binds its signer at exactly this price, as a firm quote does.
-Use = Literal["immediate", "resting", "triggered", "binding"]
+# beside_positions: the signer pays the price on top of the marks of positions. The ratios are the lots it gets.
+Use = Literal["immediate", "resting", "triggered", "binding", "beside_positions"]
 
 
 class Limit(NamedTuple):
-    """`legs` has one name with the ratio 1, except in a firm quote. That name can be a combo's."""
+    """`legs` has one name with the ratio 1, except in a firm quote or a transfer. That name can be a combo's."""
 
     legs: Mapping[str, int]
     side: str
@@ -95,6 +99,21 @@ def limits_in(action: Action) -> Iterator[Limit]:
                 yield Limit(firm.legs, "buy" if firm.side == "sell" else "sell", _price(firm.price), "binding")
 
 
+def cash_limits_in(action: Action, signer: Key) -> Iterator[Limit]:
+    """Cash that the signer receives, or that stays with the same owner, is no loss."""
+    if not isinstance(action, TransferPositions | AcceptPositions):
+        return
+    other, sign = (action.to, -1) if isinstance(action, TransferPositions) else (action.sender, 1)
+    paid = -sign * _price(action.cash)
+    if paid <= 0 or not action.positions:
+        return
+    if account_bytes(other, "account").hex() not in (signer.public, *map(signer.sub_account, range(1, 33))):
+        legs = {
+            canonical(name): sign * to_units(size, CONTRACTS, "quantity") for name, size in action.positions.items()
+        }
+        yield Limit(legs, "buy", paid, "beside_positions")
+
+
 def _linked_limits(parts: Iterable[Action]) -> Iterator[Limit]:
     """A stop and a take-profit can share one limit, which then lies beyond the stop."""
     limits = [limit for part in parts for limit in limits_in(part)]
@@ -108,6 +127,14 @@ def _linked_limits(parts: Iterable[Action]) -> Iterator[Limit]:
 
 def limit_of_maker(quote: FirmQuote) -> Limit:
     return Limit(quote.legs, quote.side, _price(quote.price), "binding")
+
+
+def limit_of_spread(action: Action) -> Limit | None:
+    """That of a `Place.spread`, for its legs as they were entered."""
+    if not isinstance(action, Place) or action._legs is None or isinstance(action.price, Volatility):
+        return None
+    legs = {canonical(name): ratio for name, ratio in action._legs.items()}
+    return Limit(legs, action.side, _price(action.price), "binding")
 
 
 def _price(amount: Amount) -> int:

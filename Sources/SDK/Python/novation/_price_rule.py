@@ -9,7 +9,8 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
-from ._limits import Limit, limits_in, volatility_orders_in
+from ._key import Key
+from ._limits import Limit, cash_limits_in, limits_in, volatility_orders_in
 from ._marks import LEVELS_MAX, Listing, MarkedPrices, MarketMemory, is_combo
 from ._names import Names, canonical, expiry_of
 from ._payoff import PayoffRange
@@ -24,14 +25,16 @@ class Objection(NamedTuple):
 
 
 class PriceRule:
-    def __init__(self, memory: MarketMemory, names: Names, account: str) -> None:
+    def __init__(self, memory: MarketMemory, names: Names, account: str, signer: Key) -> None:
         self._memory: MarketMemory = memory
         self._names: Names = names
         self._account: str = account
+        self._signer: Key = signer
 
     def limits(self, actions: Sequence[Action]) -> list[Limit]:
         """Those of the actions, with the amendments whose orders are known."""
         limits = [limit for action in actions for limit in limits_in(action)]
+        limits += [limit for action in actions for limit in cash_limits_in(action, self._signer)]
         for action in actions:
             if not isinstance(action, Amend) or action.price is None:
                 continue
@@ -69,6 +72,8 @@ class PriceRule:
 
     def objection_to(self, limit: Limit, books_since: float) -> Objection | None:
         subject = limit.instrument or "these legs"
+        if limit.use == "beside_positions":
+            return self._objection_to_cash(limit)
         if objection := self._objection_to_combo(limit, subject):
             return objection
         if (prices := self._prices(limit)) is None:
@@ -95,6 +100,18 @@ class PriceRule:
             worst = price
         remark = f"{trade} {decimal_text(worst)} is far from the mark of {decimal_text(prices.mark)}"
         return coin_price or Objection(remark)
+
+    def _objection_to_cash(self, limit: Limit) -> Objection | None:
+        """The positions count as one combo, of which the largest has the ratio 1. The cash makes its price worse."""
+        combo, whole = MarkedPrices.of_legs((1, self._memory.prices(name)) for name in limit.legs), self._prices(limit)
+        if combo is None or whole is None:
+            return Objection("a position has no mark", "check that each is listed and has a price")
+        largest = max(1, *map(abs, limit.legs.values()))
+        mark, extra = whole.mark // largest, limit.price * 10**CONTRACTS // largest
+        if not combo._replace(mark=mark).is_far(mark + extra, limit):
+            return None
+        remark = f"paying {decimal_text(limit.price)} USD on top of these positions is far from the mark"
+        return Objection(remark, "they are paid for at their marks anyway, so give only the difference as cash")
 
     def _objection_to_combo(self, limit: Limit, subject: str) -> Objection | None:
         """These can lie within the tolerance, or on the side of the mark that is never far."""

@@ -17,6 +17,7 @@ from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, NotSent, ProofError, ReadError
 from ._exit_defaults import require_stated_exits, with_exit_defaults
 from ._guard import PriceGuard
+from ._interchain_actions import require_claimable_locks
 from ._key import Key
 from ._limits import orders_in
 from ._outcomes import Rejected, Unknown
@@ -79,6 +80,7 @@ class Trading:
         lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
         allow_far_price: sends a price that is far from the mark, which otherwise raises `InvalidInput`.
         """
+        entered = actions
         actions = await self._with_combos(actions, sealed=sealed)
         if sealed:
             require_stated_exits(actions, "a sealed order must not read the account")
@@ -86,10 +88,17 @@ class Trading:
         await self._look_for_market_stops(actions)
         completed = await self._with_present_prices(actions, sealed=sealed)
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
+        if self.strict:
+            require_claimable_locks(actions)
         await self._withdrawals.prepare(actions)
         encoded = self._withdrawals.complete(actions, encoded, client_id)
         if self._needs_check(client_id, allow_far_price):
-            await self._guard(client_id).check(actions, sealed=sealed)
+            guard = self._guard(client_id)
+            try:
+                await guard.check(actions, sealed=sealed)
+            except InvalidInput:
+                guard.refuse_as_entered(entered)
+                raise
         if sealed:
             # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
             client_id = secrets.randbits(53) if client_id is None else client_id
@@ -142,6 +151,8 @@ class Trading:
             raise InvalidInput("a market stop needs the network's protocol version: call client.status() first")
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
+        if self.strict:
+            require_claimable_locks(actions)
         if is_blocking:
             run_blocking(self._withdrawals.prepare(actions))
         encoded = self._withdrawals.complete(actions, encoded, client_id)
@@ -219,7 +230,7 @@ class Trading:
         return self.strict and not allow_far_price and not self._client._signed_ids.has(self.account, client_id)
 
     def _guard(self, client_id: int | None = None) -> PriceGuard:
-        return PriceGuard(self._client, self.account, client_id)
+        return PriceGuard(self._client, self.account, self._key, client_id)
 
     async def _with_combos(self, actions: Sequence[Action], *, sealed: bool) -> tuple[Action, ...]:
         """Moves each `Place.spread` into its combo, which is created if it is missing."""

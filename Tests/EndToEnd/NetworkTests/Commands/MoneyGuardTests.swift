@@ -17,7 +17,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let withdraw = ["withdraw", "--amount", "30", "--destination", Self.bank, "--key", "alice"]
       let action = #"{"type": "withdraw", "amount": "30", "destination": "\#(Self.bank)"}"#
-      try succeed(devnet.ask(withdraw))
+      #expect(try succeed(devnet.ask(withdraw))["destination"].text == Self.bank)
       try succeed(devnet.ask(withdraw + ["--group-key", devnet.groupKey]))
       try succeed(devnet.ask(["submit", "-", "--key", "alice"], input: #"{"actions": [\#(action)]}"#))
 
@@ -63,6 +63,12 @@ extension NetworkTests {
         ("withdraw --amount 10 --destination A --destination B --key alice", "--destination is given more than once"),
         ("swap claim --payer alice --secret-file secret --key bob", "--revealed"),
         ("swap lock --to bob --amount 100 --hash \(hex) --key alice", "give --for"),
+        ("swap lock --to bob --amount 100 --hash \(hex) --for 48s --key alice", "--for is under 1h"),
+        ("withdraw --amount 10 --destination \t --key alice", "destination is blank"),
+        (
+          "order place --side buy --instrument BTC-27MAR26 --quantity 1 --price 100 --stop 95 --take-profit 110 --key alice",
+          "add --oto"
+        ),
         ("\(deposit) \(hex)", "no checksum"),
         ("\(deposit) \(bot)", "is a delegated key"),
         ("liquidation bid --account bob --key alice", "--percent"),
@@ -76,6 +82,7 @@ extension NetworkTests {
       }
       for (action, words) in [
         (#"{"type": "attest", "number": 1, "account": "\#(hex)", "amount": "500"}"#, "no checksum"),
+        (#"{"type": "withdraw", "amount": "1", "destination": "  "}"#, "destination is blank"),
         (#"{"type": "transfer", "to": "\#(bot)", "amount": "1", "amount": "1000"}"#, "duplicate key \"amount\""),
       ] {
         let refused = devnet.ask(["submit", "-", "--key", "custodian"], input: #"{"actions": [\#(action)]}"#)
@@ -103,6 +110,43 @@ extension NetworkTests {
       let refused = run("record \(signed) \(member)")
       #expect(refused.code == 1 && refused.error.contains("--allow-far-price"), refused.summary)
       try succeed(run("record \(signed) \(member) --allow-far-price"))
+    }
+
+    @Test func cashBesidePositionsIsFreeOnlyAmongOneOwnersAccounts() throws {
+      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let parcel = "--position \(try devnet.future().name):0.01"
+      func isRefused(_ command: String) -> Bool {
+        devnet.ask("\(command) \(parcel) --key alice".components(separatedBy: " ")).error.contains("far from the mark")
+      }
+      #expect(isRefused("transfer --to bob/1 --amount 5000"))
+      #expect(isRefused("account accept --from bob --amount=-5000"))
+      #expect(!isRefused("transfer --to alice/1 --amount 5000"))
+      #expect(!isRefused("transfer --to alice/2 --amount 5000 --subaccount 1"))
+    }
+
+    @Test func aReversedComboIsRefusedAsItWasEntered() throws {
+      let devnet = try Devnet(["--validators", "1", "--clock-start", "2026-03-25T09:00:00Z"], nodes: 1)
+      defer { devnet.tearDown() }
+      let order = "combo place --leg ETH-24JUN26-5250-C:1 --leg ETH-24JUN26-2100-C:-1 --side buy --quantity 1"
+      let words = "\(order) --price=-138 --key alice".components(separatedBy: " ")
+      #expect(Moment.wait { devnet.ask(words).error.contains("buying these legs at -138 is far from the mark of -1") })
+    }
+
+    @Test func aRealNetworkGetsNoGiftAndNoUncheckedAccountByAccident() throws {
+      let network = try MainNetwork(validators: 1, underlyings: ["BTC"], traders: ["alice"])
+      let genesis = network.folder.path("genesis.json")
+      let add = ["genesis", "add", genesis, "--account", network.account("listing"), "--amount", "5"]
+      #expect(Program.run(add).error.contains("no checksum"))
+      try succeed(Program.run(add + ["--no-strict"]))
+
+      try network.start()
+      for fund in ["insurance", "house-capital"] {
+        let gift = ["fund", fund, "--amount", "5", "--key", network.key("alice")]
+        let refused = network.run(gift)
+        #expect(refused.code == 1 && refused.error.contains("add --gift"), refused.summary)
+        #expect(try succeed(network.run(gift + ["--gift"]))["note"].text.contains("a gift"))
+      }
     }
 
     private func encryptsToASuccessor(_ withdraw: [String], _ devnet: Devnet) throws {

@@ -146,7 +146,7 @@ extension NetworkTests {
         ("bob", "quote protect --underlying BTC --quantity 12345.678 --delta 1234.567 --vega 123456.789 --trades 1000"),
         ("bob", "lease --span 1h"),
         ("bob", "key delegate \(alice) --scope trade cancel --order-notional 123456789.123456 --blocks 1000000"),
-        ("bob", "account accept --from \(alice) --position \(call):1 --position \(high):-1 --amount -12345.678901"),
+        ("bob", "account accept --from \(alice) --position \(call):1 --position \(high):-1 --amount 12345.678901"),
         ("alice", "account sub open 1"),
         ("alice", "transfer --to \(bob) --amount 123456.789012"),
         ("alice", "withdraw --amount 12345.678901 --destination 0x\(String(repeating: "5a", count: 20))"),
