@@ -157,12 +157,17 @@ class RemoteTrustTests(unittest.TestCase):
             self.assertEqual([(row.amount, row.recipient) for row in receipt.payments], [(1, self.payee)])
 
     def test_an_account_s_proof_is_verified_before_it_is_printed(self) -> None:
-        query, path = ("query", "account", self.payee, "--proof"), f"/v1/accounts/{self.payee}"
-        self.assertEqual(self.command(*query)["account"], self.payee)
+        queries = [
+            ("query", "account", self.payee, "--proof"),
+            ("order", "list", "--key", self.net.key_file("maker1"), "--underlying", "BTC", "--proof"),
+        ]
+        for query in queries:
+            self.assertEqual(self.command(*query)["account"], self.payee)
         other = self.direct.account(self.bob().account, proof=True).document
         for lie in ({"balance": "1.000000"}, {"proof": None}, other):
-            self.proxy.edits[path] = methodcaller("update", lie)
-            self.command(*query, code=1, says="not proven")
+            self.proxy.edits[f"/v1/accounts/{self.payee}"] = methodcaller("update", lie)
+            for query in queries:
+                self.command(*query, code=1, says="not proven")
 
     def test_a_lookup_shows_only_what_is_proven(self) -> None:
         sent = self.pay()["transaction"]

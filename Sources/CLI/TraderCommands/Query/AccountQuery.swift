@@ -54,10 +54,6 @@ struct AccountQuery: AsyncParsableCommand {
     guard !refresh.watch else { return try await watch(id) }
     var members = try await query.account(id.hex).object ?? [:]
     members["address"] = .string(id.address)
-    if query.proof {
-      try await PinOptions.parse([]).api(query.socket)
-        .requireProof(of: .object(members), account: id, timeout: query.timeout.timeout.duration)
-    }
     try query.print(.object(members), as: AccountDocument.self) { AccountView.render($0, address: id.address, $1) }
   }
 

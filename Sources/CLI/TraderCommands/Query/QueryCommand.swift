@@ -239,7 +239,12 @@ extension QueryOptions {
   ) async throws -> JSONValue {
     let id = try KeyLocator(socket: socket.socket).account(name)
     let path: RequestPath = RequestPath("accounts", id.hex).with("instrument", instrument)
-    return try await read(filter?.narrow(path) ?? path)
+    let document: JSONValue = try await read(filter?.narrow(path) ?? path)
+    if proof {
+      try await PinOptions.parse([]).api(socket).requireProof(
+        of: document, account: id, timeout: timeout.timeout.duration)
+    }
+    return document
   }
 
   func printOrders(of name: String, instrument: String?, filter: InstrumentFilterOptions) async throws {
