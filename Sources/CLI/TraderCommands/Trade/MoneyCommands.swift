@@ -93,7 +93,10 @@ struct WithdrawCommand: AsyncParsableCommand {
     @Argument(help: "Withdrawal number, as its receipt and `novation query withdrawals` show it.") var number: UInt64
     @OptionGroup var signing: SigningOptions
 
-    func run() async throws { try await signing.send { _ in [.cancelWithdrawal(number: number)] } }
+    func run() async throws {
+      let hint = "it is too late to cancel this one, because it may be paid already; if it stays unpaid, it is refunded"
+      try await signing.send(hints: [.notDue: hint]) { _ in [.cancelWithdrawal(number: number)] }
+    }
   }
 }
 

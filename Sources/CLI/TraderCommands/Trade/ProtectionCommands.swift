@@ -103,7 +103,15 @@ struct FundCommand: AsyncParsableCommand {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
     }
 
-    func run() async throws { try await signing.send { _ in [.fund(amount: 0 - amount.value)] } }
+    func run() async throws {
+      let hints: [RejectionCode: String] = [
+        .badAmount:
+          "this takes back at most what you paid with `fund contribute`; for your cash, use `novation withdraw`",
+        .fundLocked:
+          "it is locked for a notice period after your last payment, and while a pending loss could reach it",
+      ]
+      try await signing.send(hints: hints) { _ in [.fund(amount: 0 - amount.value)] }
+    }
   }
 
   /// GOV-6

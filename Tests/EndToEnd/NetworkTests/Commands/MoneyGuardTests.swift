@@ -125,6 +125,19 @@ extension NetworkTests {
       #expect(!isRefused("transfer --to alice/2 --amount 5000 --subaccount 1"))
     }
 
+    @Test func moneyThatCannotBeTakenBackSaysWhy() throws {
+      let devnet = try Devnet(["--validators", "1", "--no-instruments"], nodes: 1)
+      defer { devnet.tearDown() }
+      func run(_ command: String) -> Program.Result {
+        devnet.ask("\(command) --key alice".components(separatedBy: " "))
+      }
+      #expect(run("fund withdraw --amount 5").error.contains("use `novation withdraw`"))
+      try succeed(run("fund contribute --amount 5000"))
+      #expect(run("fund withdraw --amount 5000").error.contains("notice period"))
+      try succeed(run("withdraw --amount 5 --destination bank"))
+      #expect(run("withdraw cancel 1").error.contains("too late to cancel"))
+    }
+
     @Test func aReversedComboIsRefusedAsItWasEntered() throws {
       let devnet = try Devnet(["--validators", "1", "--clock-start", "2026-03-25T09:00:00Z"], nodes: 1)
       defer { devnet.tearDown() }
