@@ -55,8 +55,9 @@ public struct Trader: Sendable {
   public func sign(_ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil)
     throws(NovationError) -> SignedTransaction
   {
-    let parsed = try parse(actions, mode, clientID: clientID)
+    var parsed = try parse(actions, mode, clientID: clientID)
     do throws(CommandFailure) {
+      parsed = try parsed.withStatedProtections(terms: node.terms, because: "`sign` cannot read the account")
       try parsed.requireDecidedTriggers(because: "`sign` cannot read the account")
       try prices?.checkFromMemory(
         parsed.actions, of: accountID, signer: key.key.publicKey, clientID: clientID, advice: "call `check` first")
@@ -74,7 +75,7 @@ public struct Trader: Sendable {
   ) async throws(NovationError) -> Receipt {
     try await readCustodian(for: actions)
     let entered = try parse(try await namingCombos(in: actions), mode, clientID: clientID)
-    let parsed = try await withExitDefaults(entered, isSealed: false)
+    let parsed = try await withKeptProtections(try await withExitDefaults(entered, isSealed: false))
     try await checkDeposits(actions)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
@@ -146,6 +147,14 @@ public struct Trader: Sendable {
     do throws(CommandFailure) {
       return try await parsed.withExitDefaults(
         of: accountID, at: node.api, terms: node.terms, isSealed: isSealed, timeout: node.timeout)
+    } catch {
+      throw error.code == .unreachable ? .unreachable(error.description) : .invalid(error.description)
+    }
+  }
+
+  private func withKeptProtections(_ parsed: ActionDocument) async throws(NovationError) -> ActionDocument {
+    do throws(CommandFailure) {
+      return try await parsed.withKeptProtections(of: accountID, at: node.api, terms: node.terms, timeout: node.timeout)
     } catch {
       throw error.code == .unreachable ? .unreachable(error.description) : .invalid(error.description)
     }

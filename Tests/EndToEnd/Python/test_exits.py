@@ -1,5 +1,6 @@
 """What stops, cancels, market orders and protections do when no option is given, in the command, Python and ccxt."""
 
+import asyncio
 import json
 import os
 import subprocess
@@ -188,6 +189,46 @@ class ExitTests(TwoTraders):
         self.succeeds(f"{protect} --off")
         self.assertEqual(self.protections(), [])
 
+    def test_a_protection_in_json_and_python_keeps_what_it_omits(self) -> None:
+        self.addCleanup(execute, self.trader, n.Unprotect("ETH"))
+        action = {"type": "protect", "underlying": "ETH", "window": "5s"}
+        whole = n.Protect("ETH", window=9, quantity=2, vega=50, trades=7, freeze="90.5")
+        delta, off = n.Protect("eth", window=5, delta=1), n.Unprotect("ETH")
+        json_delta, json_off = {**action, "delta": "1"}, {"type": "protect", "underlying": "ETH", "off": True}
+
+        def found() -> tuple[object, ...]:
+            (row,) = self.protections()
+            return row.quantity, row.delta, row.vega, row.trades, row.freeze
+
+        execute(self.trader, whole)
+        kept, replaced = (2, 1, 50, 7, found()[-1]), (None, 1, None, None, None)
+        for send, expected in (
+            (lambda: execute(self.trader, delta), kept),
+            (lambda: self.client.send(self.trader.sign(delta)), kept),
+            (lambda: execute(self.trader, off, whole, delta), kept),
+            (lambda: execute(self.trader, off, delta), replaced),
+            (lambda: self.succeeds("submit -", json_delta), kept),
+            (lambda: self.succeeds("submit -", {**json_delta, "freeze": "0"}), (2, 1, 50, 7, None)),
+            (lambda: self.succeeds("submit -", json_off, json_delta), replaced),
+        ):
+            execute(self.trader, off, whole)
+            send()
+            self.assertEqual(found(), expected)
+
+    def test_a_protection_that_is_signed_without_a_read_must_omit_nothing_or_start_afresh(self) -> None:
+        self.addCleanup(execute, self.trader, n.Unprotect("ETH"))
+        delta = n.Protect("ETH", window=5, delta=1)
+
+        async def sign() -> n.Transaction:
+            async with n.AsyncClient(self.net.socket) as client:
+                trader = n.AsyncTrader(client, n.Key.load(self.net.key_file("maker2")), self.trader.account)
+                self.assertRaisesRegex(n.InvalidInput, "put an Unprotect before", trader.sign, delta)
+                trader.sign(n.Protect("ETH", window=5, quantity=1, delta=1, vega=1, trades=1, freeze=1))
+                return trader.sign(n.Unprotect("ETH"), delta)
+
+        self.client.send(asyncio.run(sign()))
+        self.assertEqual([row.delta for row in self.protections()], [1])
+
     def test_a_lease_of_zero_does_not_turn_the_switch_off(self) -> None:
         self.succeeds("lease --span 1h")
         self.assertEqual(self.command("lease --span 0").returncode, 2)
@@ -206,6 +247,27 @@ class ExitTests(TwoTraders):
         for total, limit in (("1.7", price - 1), ("1.6", price - 2)):
             (result,) = execute(self.trader, n.Amend(order=number, total=total, price=limit), proof=True).orders
             self.assertEqual((result.filled, result.remaining), (0, Decimal(total) - Decimal("0.5")))
+
+    def test_an_untraded_order_s_receipt_verifies_with_no_fills_or_the_stored_ones_and_no_others(self) -> None:
+        symbol, price = self.contract("-5250-P")
+        number = execute(self.trader, n.Place(name_of(symbol), "buy", 2, price)).orders[0].id
+        self.offer(symbol, 0.5, price)
+        receipt = execute(self.trader, n.Amend(order=number, total="1.9", price=price), proof=True)
+        verifier, (order,) = n.Verifier(self.net.chain, self.net.group_key), receipt.document["orders"]
+        verify = ["verify", "-", "--chain", self.net.chain, "--group-key", self.net.group_key]
+        # Release 0.6.0 printed the stored 0.500.
+        for filled, holds in (("0.000", True), ("0.500", True), ("0.499", False), ("1.900", False), ("-0.500", False)):
+            with self.subTest(filled):
+                document = {**receipt.document, "orders": [{**order, "filled": filled}]}
+                words, text = [os.environ["NOVATION_EXECUTABLE"], *verify], json.dumps(document)
+                result = subprocess.run(words, input=text, capture_output=True, text=True, timeout=PATIENCE)
+                self.assertEqual(result.returncode, 0 if holds else 1, result.stderr)
+                if holds:
+                    (proven,) = verifier.receipt(document, receipt.transaction).value.orders
+                    self.assertEqual(proven.filled, Decimal(filled))
+                else:
+                    self.assertIn("filled", result.stdout + result.stderr)
+                    self.assertRaisesRegex(n.ProofError, "differs", verifier.receipt, document, receipt.transaction)
 
     def test_ccxt_rounds_sums_of_money_to_millionths_and_not_to_the_tick(self) -> None:
         symbol, _ = self.contract("-5250-C")

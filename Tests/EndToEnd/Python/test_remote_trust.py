@@ -159,7 +159,7 @@ class RemoteTrustTests(unittest.TestCase):
     def test_an_account_s_proof_is_verified_before_it_is_printed(self) -> None:
         queries = [
             ("query", "account", self.payee, "--proof"),
-            ("order", "list", "--key", self.net.key_file("maker1"), "--underlying", "BTC", "--proof"),
+            ("order", "list", self.payee, "--underlying", "BTC", "--proof"),
         ]
         for query in queries:
             self.assertEqual(self.command(*query)["account"], self.payee)

@@ -358,7 +358,10 @@ class Protect(Action):
     """Market maker protection: pulls the quotes in an underlying when their fills within `window` reach a limit.
 
     The limits are contracts, net delta, net vega in dollars per point, and fills. New quotes are then rejected for
-    `freeze`, or with None until the next `Protect`, which also resets the counts. Both times are in seconds.
+    `freeze`, or without one until the next `Protect`, which also resets the counts. Both times are in seconds.
+
+    None keeps the present value, which takes a read of the account. To replace the protection as a whole, put an
+    `Unprotect` before it in the same transaction.
     """
 
     underlying: str
@@ -372,16 +375,16 @@ class Protect(Action):
 
     def _encode(self, names: Names) -> bytes:
         if self.trades == 0:
-            raise InvalidInput("trades must be positive, not 0; None sets no limit")
+            raise InvalidInput("trades must be positive, not 0; None keeps the present limit")
         limits = (
-            positive_or_none(self.quantity, CONTRACTS, "quantity", "sets no limit")
-            + positive_or_none(self.delta, CONTRACTS, "delta", "sets no limit")
-            + positive_or_none(self.vega, DOLLARS, "vega", "sets no limit")
+            positive_or_none(self.quantity, CONTRACTS, "quantity", "keeps the present limit")
+            + positive_or_none(self.delta, CONTRACTS, "delta", "keeps the present limit")
+            + positive_or_none(self.vega, DOLLARS, "vega", "keeps the present limit")
             + unsigned(0 if self.trades is None else self.trades, 4, "trades")
         )
         if not any(limits):
             raise InvalidInput("Protect needs one of quantity, delta, vega and trades; Unprotect removes the limits")
-        freeze = positive_or_none(self.freeze, SECONDS, "freeze", "freezes until the next Protect")
+        freeze = positive_or_none(self.freeze, SECONDS, "freeze", "keeps the present freeze")
         return (
             bytes([14, names.underlying(self.underlying)]) + positive(self.window, SECONDS, "window") + limits + freeze
         )

@@ -18,6 +18,7 @@ from ._errors import InvalidInput, NotSent, ProofError, ReadError
 from ._exit_defaults import require_stated_exits, with_exit_defaults
 from ._guard import PriceGuard
 from ._interchain_actions import require_claimable_locks
+from ._kept_protections import with_kept_protections, with_stated_protections
 from ._key import Key
 from ._limits import orders_in
 from ._outcomes import Rejected, Unknown
@@ -84,6 +85,8 @@ class Trading:
         actions = await self._with_combos(actions, sealed=sealed)
         if sealed:
             require_stated_exits(actions, "a sealed order must not read the account")
+        else:
+            actions = await with_kept_protections(actions, self._client, self.account)
         actions = tuple(await with_exit_defaults(actions, self._client, self.account))
         await self._look_for_market_stops(actions)
         completed = await self._with_present_prices(actions, sealed=sealed)
@@ -138,15 +141,18 @@ class Trading:
         """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash.
 
         A market stop needs the network's protocol version. An `AsyncTrader` cannot ask for that here, so its client
-        must have read a `status` before. Nor can it read the account, so its triggers must state `reduce_only`.
+        must have read a `status` before. Nor can it read the account, so its triggers must state `reduce_only`,
+        and a `Protect` that omits something must follow an `Unprotect`.
         """
         self._require_connection()
         is_blocking = isinstance(self, Blocking)
         if is_blocking:
             actions = tuple(run_blocking(with_exit_defaults(actions, self._client, self.account)))
+            actions = run_blocking(with_kept_protections(actions, self._client, self.account))
             run_blocking(self._look_for_market_stops(actions))
         else:
             require_stated_exits(actions, "AsyncTrader.sign cannot read the account")
+            actions = with_stated_protections(actions, self._client._names, "AsyncTrader.sign cannot read the account")
         if not self._client._protocol_version and self._with_known_stops(actions) != list(actions):
             raise InvalidInput("a market stop needs the network's protocol version: call client.status() first")
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions

@@ -106,6 +106,21 @@ extension NetworkTests {
       #expect(try await node.receipt(of: bob.account) == nil)
     }
 
+    @Test func aProtectionKeepsWhatItOmits() async throws {
+      let maker = try await trader("maker2")
+      func protect(_ members: String) throws -> TradeAction {
+        try TradeAction(json: #"{"type": "protect", "underlying": "ETH", \#(members)}"#)
+      }
+      let (delta, off) = try (protect(#""window": "5s", "delta": "1""#), protect(#""off": true"#))
+      try await maker.submit([protect(#""window": "5s", "quantity": "2", "freeze": "10s""#)])
+      try await maker.submit([delta])
+      let kept = devnet.ask(["query", "account", maker.account]).json["protections"][0]
+      #expect(["quantity", "delta", "freeze"].map { kept[$0].text } == ["2.000", "1.000", "10s"])
+      guard case .invalid = await failure({ try maker.sign([delta]) }) else { throw Unexpected() }
+      _ = try maker.sign([off, delta])
+      try await maker.submit([off])
+    }
+
     @Test func aDelegatedKeyTradesInTheClearAndSealed() async throws {
       let (node, owner) = try await (connect(), trader("maker2"))
       let key = try TradingKey(seed: [UInt8](repeating: 9, count: 32))
