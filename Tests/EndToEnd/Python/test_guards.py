@@ -1,6 +1,8 @@
 """What the guards read, what they do if a read fails, and how inputs are completed. The verdicts are in guards.json."""
 
 import asyncio
+import json
+import time
 import unittest
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -115,11 +117,28 @@ class GuardTests(unittest.TestCase):
         with self.assertRaisesRegex(n.InvalidInput, "a sealed Amend needs a price"):
             self.sender.submit(n.Amend(order=1, quantity=1), sealed=True)
 
-    def test_a_retry_gets_the_first_receipt_although_it_has_emptied_the_book(self) -> None:
+    def test_a_mark_from_before_a_fall_passes_nothing_for_long(self) -> None:
+        proxy, sender = self.behind_proxy()
+        sender.read_marks()
+        proxy.edits[f"/v1/instruments/{CALL}"] = lambda document: document["instrument"].update(markPrice="100")
+        with patch("novation._guard.time") as clock:
+            clock.monotonic.return_value = time.monotonic() + 6
+            self.assertRaisesRegex(n.InvalidInput, "mark of 100", sender.submit, n.Place(CALL, "buy", 1, 365))
+
+    def test_an_order_is_guarded_when_its_own_transaction_amends_it(self) -> None:
+        actions = n.Place(CALL, "sell", 1, 400, client_id=904), n.Amend(client_id=904, price=40)
+        self.assertRaisesRegex(n.InvalidInput, "at 40 is far", self.sender.submit, *actions)
+        place = {"type": "place", "instrument": CALL, "side": "sell", "quantity": "1", "price": "400", "clientId": "9"}
+        file = shared().folder / "amended.json"
+        file.write_text(json.dumps({"actions": [place, {"type": "amend", "clientId": "9", "price": "40"}]}))
+        with self.assertRaisesRegex(AssertionError, "at 40 is far"):
+            shared().command("submit", file, f"--key={shared().key_file('maker1')}", f"--socket={shared().socket}")
+
+    def test_a_retry_gets_the_first_receipt_although_its_price_is_far_by_now(self) -> None:
         _, sender = self.behind_proxy()
         generous = n.Place(CALL, "buy", 1, 3650, time_in_force="ioc")
         execute(self.other, n.Place(CALL, "sell", 1, 400), n.Place(CALL, "sell", 1, 3000))
-        first = execute(sender, generous, client_id=41)
+        first = execute(sender, generous, client_id=41, allow_far_price=True)
         self.assertEqual(sender.submit(generous, client_id=41).fills, first.fills)
         self.assertEqual(len(first.fills), 1)
         # A restarted program cannot know that it is a retry.

@@ -30,26 +30,14 @@ final class MarkReader: Sendable {
       try await readOrders(of: request.account, unlessSince: oldest, timeout)
       try await readList(isCombos: false, unlessSince: oldest, timeout)
       try await readList(isCombos: true, unlessSince: oldest, timeout)
-      return try await readVolatilities(unlessSince: oldest, timeout)
+      return try await readForwards(unlessSince: oldest, timeout)
     }
     // Another program may have amended an order, or reused its client ID. So an order is remembered no longer than a mark.
     if request.amendments.contains(where: { !known.hasOrder($0.order, of: request.account, since: oldest) }) {
       try await readOrders(of: request.account, unlessSince: oldest, timeout)
     }
-    if !request.volatilityOrders.isEmpty { try await readVolatilities(unlessSince: oldest, timeout) }
+    if !request.volatilityOrders.isEmpty { try await readForwards(unlessSince: oldest, timeout) }
     try await readMarks(of: Set(rule.limits(in: request).flatMap(\.legs).map(\.instrument)), oldest, timeout)
-  }
-
-  /// Reads the books that could excuse a far price. A combo also trades with the books of its legs, so only its best prices
-  /// count.
-  func readBooks(for request: PricedRequest, _ timeout: Duration) async throws(CommandFailure) {
-    let rule = rule
-    let excusable = rule.limits(in: request)
-      .filter { $0.excusableQuantity != nil && rule.objection(to: $0, booksSince: nil) != nil }
-    for name in Set(excusable.compactMap(\.instrument).filter { !$0.isCombo }.map(rule.name)) {
-      let path = RequestPath("books", name).with("depth", String(MarketMemory.levelsMax))
-      if let book = try await read(path, timeout) { remember { $0.contracts.note(book: book, of: name) } }
-    }
   }
 
   func readList(isCombos: Bool, unlessSince oldest: ContinuousClock.Instant, _ timeout: Duration)
@@ -78,12 +66,12 @@ final class MarkReader: Sendable {
     remember { $0.contracts.note(document, of: name) }
   }
 
-  private func readVolatilities(unlessSince oldest: ContinuousClock.Instant, _ timeout: Duration)
+  private func readForwards(unlessSince oldest: ContinuousClock.Instant, _ timeout: Duration)
     async throws(CommandFailure)
   {
-    guard !known.hasVolatilities(since: oldest) else { return }
-    let marks = MarkedVolatilities(try await read(RequestPath("oracle"), timeout) ?? .null)
-    remember { $0.volatilities = marks }
+    guard !known.hasForwards(since: oldest) else { return }
+    let forwards = MarkedForwards(try await read(RequestPath("oracle"), timeout) ?? .null)
+    remember { $0.forwards = forwards }
   }
 
   private func readOrders(of account: AccountID, unlessSince oldest: ContinuousClock.Instant, _ timeout: Duration)

@@ -64,7 +64,10 @@ struct MarkedPrices: Sendable {
 
   /// Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing.
   func isFar(_ price: Price, for limit: PriceLimit) -> Bool {
-    loss(at: price, for: limit.side) > (limit.isUrgent ? urgentTolerance : tolerance) || isSlip(price, for: limit.side)
+    // The limit of a market order lies 1 % beyond the best price.
+    let slippage = limit.use == .immediate ? abs(Int128(mark)) / 100 : 0
+    let allowed = (limit.isUrgent ? urgentTolerance : tolerance) + slippage
+    return loss(at: price, for: limit.side) > allowed || isSlip(price, for: limit.side)
   }
 
   /// Whether a price is so far that it is off by a factor of five or has the wrong sign.

@@ -5,11 +5,6 @@ import Platform
 import Primitives
 
 struct MarketMemory: Sendable {
-  struct Level: Sendable {
-    let price: Price
-    let quantity: Quantity
-  }
-
   /// What is kept of a contract's or a combo's document.
   struct Listing: Sendable {
     let prices: MarkedPrices?
@@ -19,7 +14,6 @@ struct MarketMemory: Sendable {
     let bestAsk: Price?
     /// Empty for a contract.
     let legs: [(name: String, ratio: Int64)]
-    fileprivate var book: JSONValue?
 
     init(_ document: JSONValue) {
       prices = MarkedPrices(contract: document)
@@ -29,24 +23,12 @@ struct MarketMemory: Sendable {
       bestAsk = ["bestAsk", "impliedAsk"].compactMap(document.price).min()
       legs = (document["legs"]?.array ?? []).map { ($0["instrument"]?.string ?? "", $0["ratio"]?.integer ?? 0) }
     }
-
-    /// The best price that an order of this side can have.
-    func best(for side: Side) -> Price? { side == .buy ? bestAsk : bestBid }
-
-    /// What an order of this side can trade with, best first. Nil unless the book has been read.
-    func levels(for side: Side) -> [Level]? {
-      book?[side == .buy ? "asks" : "bids"]?.array?.compactMap { level in
-        let quantity = level["quantity"]?.string.flatMap { Decimal.parse($0, scale: Decimal.quantityScale) }
-        return level.price("price").map { Level(price: $0, quantity: quantity ?? 0) }
-      }
-    }
   }
 
   struct OpenOrder: Sendable {
     let instrument: String
     let side: Side
     let price: Price
-    let remaining: Quantity
     let isReduceOnly: Bool
     let seenAt: ContinuousClock.Instant = .now
   }
@@ -65,8 +47,6 @@ struct MarketMemory: Sendable {
 
     mutating func note(_ document: JSONValue?, of name: String) { rows[name] = (document.map(Listing.init), .now) }
 
-    mutating func note(book: JSONValue, of name: String) { rows[name]?.listing?.book = book }
-
     /// Replaces everything, which also forgets expired contracts.
     mutating func noteAll(_ documents: [JSONValue]) {
       wholeReadAt = .now
@@ -80,20 +60,18 @@ struct MarketMemory: Sendable {
     let reference: OrderReference
   }
 
-  /// How many levels of a book are read on each side.
-  static let levelsMax: Int = 100
   /// Nothing reports the end of an order to this type, so it starts again when it is full.
   private static let ordersMax: Int = 50_000
 
   var contracts: List = List()
   var combos: List = List()
-  var volatilities: MarkedVolatilities?
+  var forwards: MarkedForwards?
   var clientIDs: SignedClientIDs = SignedClientIDs()
   private var orders: [OrderKey: OpenOrder] = [:]
   private var ordersReadAt: [AccountID: ContinuousClock.Instant] = [:]
 
-  func hasVolatilities(since oldest: ContinuousClock.Instant) -> Bool {
-    volatilities.map { $0.readAt >= oldest } ?? false
+  func hasForwards(since oldest: ContinuousClock.Instant) -> Bool {
+    forwards.map { $0.readAt >= oldest } ?? false
   }
 
   /// Whether the whole list of the account's orders is that recent.
@@ -126,12 +104,10 @@ struct MarketMemory: Sendable {
         // The receipt of an amendment does not give the side.
         let side = document["side"]?.string.flatMap({ Side(name: $0) }) ?? order(.order(id), of: account)?.side
       else { continue }
-      let remaining = document["remaining"]?.string.flatMap { Decimal.parse($0, scale: Decimal.quantityScale) }
       let isReduceOnly =
         document["reduceOnly"].map { $0 == .bool(true) } ?? self.order(.order(id), of: account)?.isReduceOnly
       let order = OpenOrder(
-        instrument: instrument, side: side, price: price, remaining: remaining ?? 0,
-        isReduceOnly: isReduceOnly ?? mayBeReduceOnly)
+        instrument: instrument, side: side, price: price, isReduceOnly: isReduceOnly ?? mayBeReduceOnly)
       orders[OrderKey(account: account, reference: .order(id))] = order
       if let clientID = document["clientId"]?.scalarText.flatMap({ UInt64($0) }) {
         orders[OrderKey(account: account, reference: .client(clientID))] = order

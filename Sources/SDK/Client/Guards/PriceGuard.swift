@@ -1,7 +1,7 @@
 // Refuses a mistyped price before it is signed. The command and the Swift library use it, and the Python package has its twin.
 // Tests/EndToEnd/guards.json says what every client must do.
 //
-// A mistyped price is far from the mark, so a mark that is a minute old is enough to pass an ordinary order, which then costs no
+// A mistyped price is far from the mark, so a mark that is five seconds old is enough to pass an ordinary order, which then costs no
 // request. Before the guard refuses, it reads the marks again, because an honest price is far from the mark of before a jump.
 // `PriceRule` decides, and `MarkReader` reads.
 
@@ -10,10 +10,9 @@ public import Platform
 public import Primitives
 
 public final class PriceGuard: Sendable {
-  private static let memorySpan: Duration = .seconds(60)
+  private static let memorySpan: Duration = .seconds(5)
   /// For a check that cannot read. It is longer, so that marks which a reading check has just accepted are still good.
   private static let offlineMemorySpan: Duration = .seconds(120)
-  private static let offlineBookSpan: Duration = .seconds(5)
   /// How long an order that only reduces a position waits for each read.
   private static let exitPatience: Duration = .seconds(2)
 
@@ -31,7 +30,7 @@ public final class PriceGuard: Sendable {
   /// Throws for a price that must not be signed, and if the marks cannot be read. Orders that only reduce a position pass
   /// without marks, because nobody must be kept in a position.
   ///
-  /// A repetition of a signed `clientID` is not checked. Its first attempt may have executed and emptied the book, and the
+  /// A repetition of a signed `clientID` is not checked. Its first attempt may have executed before the mark moved, and the
   /// caller must get that receipt.
   public func check(
     _ actions: [Action], of account: AccountID, signer: PublicKey? = nil, clientID: UInt64?, isSealed: Bool
@@ -47,12 +46,11 @@ public final class PriceGuard: Sendable {
       try await reader.readMarks(for: request, isSealed: isSealed, unlessSince: oldest, patience)
       guard reader.rule.doubts(request) || objectionToExits(in: request) != nil else { return }
       try await reader.readMarks(for: request, isSealed: isSealed, unlessSince: start, patience)
-      if !isSealed { try await reader.readBooks(for: request, patience) }
     } catch {
       if reader.rule.onlyReduces(request) { return }
       throw noting(clientID, in: request, unreadable(error))
     }
-    if let objection = reader.rule.objection(to: request, booksSince: start) ?? objectionToExits(in: request) {
+    if let objection = reader.rule.objection(to: request) ?? objectionToExits(in: request) {
       throw noting(clientID, in: request, refusal(objection))
     }
   }
@@ -68,8 +66,7 @@ public final class PriceGuard: Sendable {
       let objection = PriceRule.Objection(remark: "there are no recent marks to check the prices with", advice: advice)
       throw noting(clientID, in: request, refusal(objection))
     }
-    let booksSince = ContinuousClock.now - Self.offlineBookSpan
-    if let objection = rule.objection(to: request, booksSince: booksSince) ?? objectionToExits(in: request) {
+    if let objection = rule.objection(to: request) ?? objectionToExits(in: request) {
       throw noting(clientID, in: request, refusal(objection))
     }
   }
@@ -85,7 +82,7 @@ public final class PriceGuard: Sendable {
     }
     let rule = reader.rule
     for deal in deals {
-      if let objection = rule.objection(to: deal, booksSince: .now) { throw refusal(objection) }
+      if let objection = rule.objection(to: deal) { throw refusal(objection) }
     }
   }
 

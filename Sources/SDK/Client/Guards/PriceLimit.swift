@@ -5,10 +5,10 @@ public import Primitives
 
 public struct PriceLimit: Sendable {
   enum Use: Equatable {
-    /// It takes up to this quantity from the book, and the rest is cancelled.
-    case immediate(Quantity)
-    /// It takes up to this quantity from the book, and then waits there for anybody to take it.
-    case resting(Quantity)
+    /// It trades at once, and the rest is cancelled.
+    case immediate
+    /// It may wait in the book for anybody to take it.
+    case resting
     /// It becomes an order later. `level` is about the contract's mark at that time, if that is known.
     case triggered(level: Price?)
     /// It binds its signer at exactly this price, as a firm quote does.
@@ -25,19 +25,13 @@ public struct PriceLimit: Sendable {
   let isReduceOnly: Bool
   /// For an amendment, the price that its order has so far.
   var formerPrice: Price?
+  /// For a volatility order, the volatility in 1e-6 that gives the price.
+  var volatility: Int64?
+  /// For an option's trigger on the index, its level.
+  var indexLevel: Price?
 
   /// The contract or combo, unless there are several legs.
   var instrument: InstrumentID? { legs.count == 1 ? legs.first?.instrument : nil }
-
-  /// How much it takes from the book, if the book's prices can excuse a far limit. They cannot for an order that may both rest
-  /// and open a position: a far limit there is as likely a swapped side as a way to trade at once.
-  var excusableQuantity: Quantity? {
-    switch use {
-    case .immediate(let quantity): quantity
-    case .resting(let quantity) where isReduceOnly && quantity > 0: quantity
-    default: nil
-    }
-  }
 
   /// A trigger, and an exit that trades at once, are needed just when the book is far from the mark.
   var isUrgent: Bool {
@@ -46,6 +40,11 @@ public struct PriceLimit: Sendable {
     case .immediate: isReduceOnly
     case .resting, .binding, .besidePositions: false
     }
+  }
+
+  init(_ order: PlaceOrder, at price: Price) {
+    let use: Use = [.ioc, .fok].contains(order.timeInForce) ? .immediate : .resting
+    self.init(order.instrument, order.side, price, use, isReduceOnly: order.reduceOnly)
   }
 
   init(_ instrument: InstrumentID, _ side: Side, _ price: Price, _ use: Use, isReduceOnly: Bool = false) {

@@ -1,7 +1,7 @@
 // Decides which prices are refused, from what a client remembers of the market. It reads nothing.
 //
-// A price that is far from the mark is refused. An order that cannot rest, or only reduces a position, counts at the worst price
-// that the book would give it.
+// A price that is far from the mark is refused, whatever the book shows. The book may change before the order arrives, and what
+// looks like depth may be the sender's own order.
 
 import APIModel
 import ClearingModel
@@ -24,9 +24,10 @@ struct PriceRule {
     self.underlyings = underlyings
   }
 
-  /// Those of the request, and of its amendments whose orders are known.
+  /// Those of the request, of its amendments whose orders are known, and of its volatility orders.
   func limits(in request: PricedRequest) -> [PriceLimit] {
     request.limits + request.amendments.compactMap { limit(of: $0, by: request.account) }
+      + request.volatilityOrders.compactMap(limit)
   }
 
   func onlyReduces(_ request: PricedRequest) -> Bool {
@@ -37,8 +38,8 @@ struct PriceRule {
   /// Whether everything that the request is compared with has been read since then.
   func hasMarks(for request: PricedRequest, since oldest: ContinuousClock.Instant) -> Bool {
     let hasOrders = request.amendments.allSatisfy { known.order($0.order, of: request.account) != nil }
-    let hasVolatilities = request.volatilityOrders.isEmpty || known.hasVolatilities(since: oldest)
-    return (hasOrders || known.hasOrders(of: request.account, since: oldest)) && hasVolatilities
+    let hasForwards = request.volatilityOrders.isEmpty || known.hasForwards(since: oldest)
+    return (hasOrders || known.hasOrders(of: request.account, since: oldest)) && hasForwards
       && limits(in: request).flatMap(\.legs).allSatisfy { leg in
         guard leg.instrument.isCombo else { return known.contracts.knows(name(leg.instrument), since: oldest) }
         let contracts = listing(leg.instrument)?.legs ?? []
@@ -49,17 +50,15 @@ struct PriceRule {
 
   /// Whether the remembered marks are not enough to pass it.
   func doubts(_ request: PricedRequest) -> Bool {
-    objection(to: request, booksSince: nil) != nil || limits(in: request).contains { prices(of: $0) == nil }
+    objection(to: request) != nil || limits(in: request).contains { prices(of: $0) == nil }
       || request.amendments.contains { known.order($0.order, of: request.account) == nil }
   }
 
-  /// Only books and best prices that have been read since `booksSince` can excuse a price.
-  func objection(to request: PricedRequest, booksSince: ContinuousClock.Instant?) -> Objection? {
-    request.quotes.compactMap(swappedSides).first ?? request.volatilityOrders.compactMap(farVolatility).first
-      ?? limits(in: request).compactMap { objection(to: $0, booksSince: booksSince) }.first
+  func objection(to request: PricedRequest) -> Objection? {
+    request.quotes.compactMap(swappedSides).first ?? limits(in: request).compactMap(objection).first
   }
 
-  func objection(to limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> Objection? {
+  func objection(to limit: PriceLimit) -> Objection? {
     let subject = limit.instrument.map(name) ?? "these legs"
     if limit.use == .besidePositions { return objectionToCash(in: limit) }
     if let objection = objectionToCombo(in: limit, named: subject) { return objection }
@@ -76,15 +75,20 @@ struct PriceRule {
       return coinPrice
         ?? Objection(remark: "\(trade) \(limit.price.usdText) is far from its trigger at \(level.usdText)")
     }
-    // Nobody knows what an option will be worth at a level of the index, so only a slipped digit shows.
-    if limit.use == .triggered(level: nil), !prices.isSlip(limit.price, for: limit.side) { return coinPrice }
-    guard prices.isFar(limit.price, for: limit) else { return nil }
-    var worst = limit.price
-    if let reach = reach(of: limit, booksSince: booksSince) {
-      guard let price = reach.worstPrice, prices.isFar(price, for: limit) else { return nil }
-      worst = price
+    guard limit.indexLevel == nil ? prices.isFar(limit.price, for: limit) : isFarAtIndexLevel(limit, from: prices)
+    else {
+      return limit.indexLevel == nil ? nil : coinPrice
     }
-    return coinPrice ?? Objection(remark: "\(trade) \(worst.usdText) is far from the mark of \(prices.mark.usdText)")
+    let far = "is far from the mark of \(prices.mark.usdText)"
+    if let volatility = limit.volatility {
+      let percent = HumanText.decimal(Decimal.format(volatility / 1000, scale: 1))
+      return Objection(remark: "\(trade) a volatility of \(percent)% \(far)", advice: "write 65% as 0.65 or 65%")
+    }
+    var objection = Objection(remark: "\(trade) \(limit.price.usdText) \(far)")
+    if limit.isReduceOnly, !limit.isUrgent {
+      objection.advice = "check the price, close with a reduce-only market order"
+    }
+    return coinPrice ?? objection
   }
 
   func name(_ instrument: InstrumentID) -> String { InstrumentName.format(instrument, underlyings: underlyings) }
@@ -93,11 +97,15 @@ struct PriceRule {
     guard let order = known.order(amendment.order, of: account), order.price != amendment.price,
       let instrument = InstrumentName.parse(order.instrument, underlyings: underlyings)
     else { return nil }
-    // A total is an upper bound of what the order can still take.
-    let quantity = amendment.quantity > 0 ? amendment.quantity : order.remaining
-    var limit = PriceLimit(
-      instrument, order.side, amendment.price, .resting(quantity), isReduceOnly: order.isReduceOnly)
+    var limit = PriceLimit(instrument, order.side, amendment.price, .resting, isReduceOnly: order.isReduceOnly)
     limit.formerPrice = order.price
+    return limit
+  }
+
+  private func limit(of wanted: VolatilityOrder) -> PriceLimit? {
+    guard let price = known.forwards?.price(of: wanted, named: name(wanted.order.instrument)) else { return nil }
+    var limit = PriceLimit(wanted.order, at: price)
+    limit.volatility = wanted.volatility
     return limit
   }
 
@@ -135,11 +143,13 @@ struct PriceRule {
       advice: "give the price for the combo's listed legs, as the order shows it")
   }
 
-  private func reach(of limit: PriceLimit, booksSince: ContinuousClock.Instant?) -> BookReach? {
-    guard let booksSince, let quantity = limit.excusableQuantity, let instrument = limit.instrument,
-      list(of: instrument).knows(name(instrument), since: booksSince), let listing = listing(instrument)
-    else { return nil }
-    return BookReach(of: limit, taking: quantity, in: listing)
+  /// Nobody knows what an option will be worth at a level of the index, but it moves no further than the index does.
+  private func isFarAtIndexLevel(_ limit: PriceLimit, from prices: MarkedPrices) -> Bool {
+    let index = limit.instrument.flatMap(listing)?.index ?? 0
+    let distance = abs(Int128(limit.indexLevel ?? index) - Int128(index))
+    var worst = prices
+    worst.mark = max(0, Price(clamping: Int128(prices.mark) + distance * Int128(limit.side.sign)))
+    return prices.isSlip(limit.price, for: limit.side) || worst.isFar(limit.price, for: limit)
   }
 
   /// The network would place the high bid, and reject only the ask.
@@ -149,13 +159,8 @@ struct PriceRule {
     return Objection(remark: "the bid for \(name(quote.instrument)), \(prices)", advice: "swap them")
   }
 
-  private func farVolatility(of wanted: VolatilityOrder) -> Objection? {
-    known.volatilities?.remark(on: wanted, named: name(wanted.order.instrument))
-      .map { Objection(remark: $0, advice: "write 65% as 0.65 or 65%") }
-  }
-
   private func coinPrice(in limit: PriceLimit, mark: Price) -> Objection? {
-    guard limit.side == .sell, let option = limit.instrument, option.kind?.isOption == true,
+    guard limit.side == .sell, limit.volatility == nil, let option = limit.instrument, option.kind?.isOption == true,
       let index = listing(option)?.index
     else { return nil }
     return CoinPriceCheck.remark(on: limit.price, of: name(option), mark: mark, index: index)

@@ -5,7 +5,7 @@ import Primitives
 
 struct PricedRequest {
   let account: AccountID
-  /// Those of the amendments are missing, because an amendment names neither its instrument nor its side.
+  /// Those of the amendments and volatility orders are missing, because they follow from what a node knows.
   private(set) var limits: [PriceLimit] = []
   private(set) var amendments: [AmendOrder] = []
   private(set) var volatilityOrders: [VolatilityOrder] = []
@@ -29,7 +29,7 @@ struct PricedRequest {
       case .placeInVolatility(let wanted):
         volatilityOrders.append(wanted)
         orders.append(wanted.order)
-      case .amend(let amendment): amendments.append(amendment)
+      case .amend(let amendment): add(amendment)
       case .quote(let quotes): for quote in quotes { add(quote) }
       case .negotiate(let uses):
         limits += uses.map { PriceLimit(binding: $0.quote.side.opposite, legs: $0.quote.legs, at: $0.quote.price) }
@@ -52,10 +52,14 @@ struct PricedRequest {
   }
 
   private mutating func add(_ order: PlaceOrder) {
-    let taking = order.postOnly || order.timeInForce == .auctionOnly ? 0 : order.quantity
-    let use: PriceLimit.Use = [.ioc, .fok].contains(order.timeInForce) ? .immediate(taking) : .resting(taking)
-    limits.append(PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly))
+    limits.append(PriceLimit(order, at: order.price))
     orders.append(order)
+  }
+
+  /// No node knows an order yet that this transaction places.
+  private mutating func add(_ amendment: AmendOrder) {
+    let placed = orders.last { $0.clientID.map(OrderReference.client) == amendment.order }
+    if let placed { limits.append(PriceLimit(placed, at: amendment.price)) } else { amendments.append(amendment) }
   }
 
   private mutating func add(_ trigger: TriggerOrder, beside linked: [TriggerOrder], after entry: PlaceOrder?) {
@@ -66,13 +70,15 @@ struct PricedRequest {
     let sharing = linked.filter { $0.order.price == order.price && $0.order.instrument == order.instrument }
     let level = sharing.map(\.level).reduce(trigger.level, order.side == .buy ? max : min)
     let use = PriceLimit.Use.triggered(level: isLevelOfContract ? level : nil)
-    limits.append(PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly))
+    var limit = PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
+    limit.indexLevel = isLevelOfContract ? nil : level
+    limits.append(limit)
     orders.append(order)
   }
 
   private mutating func add(_ quote: Quote) {
-    if quote.bidQuantity > 0 { limits.append(PriceLimit(quote.instrument, .buy, quote.bidPrice, .resting(0))) }
-    if quote.askQuantity > 0 { limits.append(PriceLimit(quote.instrument, .sell, quote.askPrice, .resting(0))) }
+    if quote.bidQuantity > 0 { limits.append(PriceLimit(quote.instrument, .buy, quote.bidPrice, .resting)) }
+    if quote.askQuantity > 0 { limits.append(PriceLimit(quote.instrument, .sell, quote.askPrice, .resting)) }
     quotes.append(quote)
   }
 }

@@ -1,11 +1,10 @@
 """Refuses a mistyped price before it is signed. Tests/EndToEnd/guards.json says what every client must do.
 
-A mistyped price is far from the mark, so a mark that is a minute old is enough to pass an ordinary order, which then
-costs no request. Before the guard refuses, it reads the marks again, because an honest price is far from the mark of
-before a jump. `PriceRule` decides, and `MarketMemory` reads.
+A mistyped price is far from the mark, so a mark that is five seconds old is enough to pass an ordinary order, which
+then costs no request. Before the guard refuses, it reads the marks again, because an honest price is far from the mark
+of before a jump. `PriceRule` decides, and `MarketMemory` reads.
 """
 
-import math
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Protocol
@@ -15,7 +14,7 @@ from ._errors import InvalidInput, NotSent, ReadError
 from ._exit_rule import objection_to_exits
 from ._key import Key
 from ._limits import limit_of_maker, limit_of_spread, orders_in, volatility_orders_in
-from ._marks import MarketMemory, Read, is_combo
+from ._marks import MarketMemory, Read
 from ._model import Document
 from ._names import Names
 from ._price_rule import Objection, PriceRule
@@ -23,10 +22,9 @@ from ._rfq import FirmQuote
 from ._spread import Spread
 from ._triggers import OneTriggersOther
 
-_MEMORY_SECONDS: int = 60
+_MEMORY_SECONDS: int = 5
 # For a check that cannot read. It is longer, so that marks which a reading check has just accepted are still good.
 _OFFLINE_MEMORY_SECONDS: int = 120
-_OFFLINE_BOOK_SECONDS: int = 5
 _OVERRIDE: str = "pass allow_far_price=True"
 _UNREAD: Objection = Objection(
     "there are no recent marks to check the prices with", "call `await trader.read_marks()` first"
@@ -70,20 +68,18 @@ class PriceGuard:
             if not self._rule.doubts(actions) and not objection_to_exits(actions, self._memory):
                 return
             await self._read_marks(read, actions, self._start, sealed)
-            if not sealed:
-                await self._read_books(read, actions)
         except ReadError as error:
             if self._rule.only_reduces(actions):
                 return
             raise self._unreadable(error, actions) from None
-        self._refuse(self._objection(actions, self._start), actions)
+        self._refuse(self._objection(actions), actions)
 
     async def check_quote(self, quote: FirmQuote) -> None:
         """It reads the list of all contracts, so that the node does not learn which are quoted."""
         try:
             for oldest in (self._start - _MEMORY_SECONDS, self._start):
                 await self._memory.read_list(self._read, "instruments", oldest)
-                if not (objection := self._rule.objection_to(limit_of_maker(quote), math.inf)):
+                if not (objection := self._rule.objection_to(limit_of_maker(quote))):
                     return
         except ReadError as error:
             raise self._unreadable(error, ()) from None
@@ -93,22 +89,22 @@ class PriceGuard:
         """After a refusal. `check` sees a spread in its listed combo, which may have the other side and sign."""
         for limit in filter(None, map(limit_of_spread, actions)):
             if Spread(limit.legs, self._client._names).listed_legs != limit.legs:
-                self._refuse(self._rule.objection_to(limit, math.inf), actions)
+                self._refuse(self._rule.objection_to(limit), actions)
 
     async def read_all_marks(self) -> None:
         await self._read_marks(self._read, (), self._start, sealed=True)
 
     def check_from_memory(self, actions: Sequence[Action]) -> None:
         has_marks = self._rule.has_marks(actions, self._start - _OFFLINE_MEMORY_SECONDS)
-        objection = self._objection(actions, self._start - _OFFLINE_BOOK_SECONDS) if has_marks else _UNREAD
+        objection = self._objection(actions) if has_marks else _UNREAD
         self._refuse(objection, actions)
 
     def check_quote_from_memory(self, quote: FirmQuote) -> None:
         has_marks = all(self._memory.read_at(leg) >= self._start - _OFFLINE_MEMORY_SECONDS for leg in quote.legs)
-        self._refuse(self._rule.objection_to(limit_of_maker(quote), math.inf) if has_marks else _UNREAD, ())
+        self._refuse(self._rule.objection_to(limit_of_maker(quote)) if has_marks else _UNREAD, ())
 
-    def _objection(self, actions: Sequence[Action], books_since: float) -> Objection | None:
-        return self._rule.objection(actions, books_since) or objection_to_exits(actions, self._memory)
+    def _objection(self, actions: Sequence[Action]) -> Objection | None:
+        return self._rule.objection(actions) or objection_to_exits(actions, self._memory)
 
     async def _read_marks(self, read: Read, actions: Sequence[Action], oldest: float, sealed: bool) -> None:
         """For a sealed request it reads all marks and the account, so that the reads say nothing about it (SEAL-2)."""
@@ -117,22 +113,15 @@ class PriceGuard:
             await memory.read_orders(read, self._account, oldest)
             await memory.read_list(read, "instruments", oldest)
             await memory.read_list(read, "combos", oldest)
-            await memory.read_volatilities(read, oldest)
+            await memory.read_forwards(read, oldest)
             return
         # Another program may have amended an order, or reused its client ID. So it is remembered no longer than a mark.
         amended = [memory.order(self._account, each) for each in actions if isinstance(each, Amend)]
         if any(order is None or order.seen_at < oldest for order in amended):
             await memory.read_orders(read, self._account, oldest)
         if volatility_orders_in(actions):
-            await memory.read_volatilities(read, oldest)
+            await memory.read_forwards(read, oldest)
         await memory.read_marks(read, {name for limit in self._rule.limits(actions) for name in limit.legs}, oldest)
-
-    async def _read_books(self, read: Read, actions: Sequence[Action]) -> None:
-        """Those that could excuse a far price. A combo also trades with its legs, so only its best prices count."""
-        excusable = (limit for limit in self._rule.limits(actions) if limit.is_excusable)
-        for name in {limit.instrument for limit in excusable if self._rule.objection_to(limit, math.inf)}:
-            if name and not is_combo(name):
-                await self._memory.read_book(read, name)
 
     async def _read(self, path: str, query: dict[str, str]) -> Document:
         """Empty if the node says that there is no such thing. The network then rejects the order, and explains why."""

@@ -12,8 +12,8 @@ from ._rfq import FirmQuote, Negotiate
 from ._triggers import OneCancelsOther, OneTriggersOther, Trigger
 from ._wire import CONTRACTS, DOLLARS, Amount, to_units
 
-# immediate: it takes up to `taking` from the book, and the rest is cancelled.
-# resting: it takes up to `taking` from the book, and then waits there for anybody to take it.
+# immediate: it trades at once, and the rest is cancelled.
+# resting: it may wait in the book for anybody to take it.
 # triggered: it becomes an order later.
 # binding: it binds its signer at exactly this price, as a firm quote does.
 # beside_positions: the signer pays the price on top of the marks of positions. The ratios are the lots it gets.
@@ -27,25 +27,19 @@ class Limit(NamedTuple):
     side: str
     price: int
     use: Use
-    taking: int = 0
     is_reduce_only: bool = False
     # About the contract's mark when it is triggered, if that is known.
     level: int | None = None
     # For an amendment, the price that its order has so far.
     former_price: int | None = None
+    # For a volatility order, the volatility in millionths that gives the price.
+    volatility: int | None = None
+    # For an option's trigger on the index, its level.
+    index_level: int | None = None
 
     @property
     def instrument(self) -> str | None:
         return next(iter(self.legs)) if len(self.legs) == 1 else None
-
-    @property
-    def is_excusable(self) -> bool:
-        """Whether the book's prices can excuse a far limit.
-
-        They cannot for an order that may both rest and open a position: a far limit there is as likely a swapped side
-        as a way to trade at once.
-        """
-        return self.use == "immediate" or (self.use == "resting" and self.is_reduce_only and self.taking > 0)
 
     @property
     def is_urgent(self) -> bool:
@@ -74,16 +68,15 @@ def limits_in(action: Action) -> Iterator[Limit]:
     """For an action that has been encoded. An amendment has none, because it does not name its instrument or side."""
     match action:
         case Place(price=price) if not isinstance(price, Volatility):
-            is_passive = action.post_only or action.time_in_force == "auctionOnly"
-            taking = 0 if is_passive else to_units(action.quantity, CONTRACTS, "quantity")
-            use: Use = "immediate" if action.time_in_force in ("ioc", "fok") else "resting"
-            legs = {canonical(action.instrument): 1}
-            yield Limit(legs, action.side, _price(price), use, taking, bool(action.reduce_only))
+            yield limit_of_order(action, _price(price))
         case Trigger():
             is_option = canonical(action.order.instrument).endswith(("-C", "-P"))
-            level = None if action.source == "index" and is_option else _price(action.level)
+            level = _price(action.level)
             for limit in limits_in(action.order):
-                yield limit._replace(use="triggered", level=level)
+                if action.source == "index" and is_option:
+                    yield limit._replace(use="triggered", index_level=level)
+                else:
+                    yield limit._replace(use="triggered", level=level)
         case OneCancelsOther():
             yield from _linked_limits((action.first, action.second))
         case OneTriggersOther():
@@ -119,10 +112,20 @@ def _linked_limits(parts: Iterable[Action]) -> Iterator[Limit]:
     limits = [limit for part in parts for limit in limits_in(part)]
     for limit in limits:
         sharing = [each for each in limits if each.price == limit.price and each.legs == limit.legs]
+        furthest = max if limit.side == "buy" else min
         levels = [each.level for each in sharing if each.level is not None]
-        yield (
-            limit if limit.level is None else limit._replace(level=max(levels) if limit.side == "buy" else min(levels))
-        )
+        index_levels = [each.index_level for each in sharing if each.index_level is not None]
+        if limit.level is not None:
+            yield limit._replace(level=furthest(levels))
+        elif limit.index_level is not None:
+            yield limit._replace(index_level=furthest(index_levels))
+        else:
+            yield limit
+
+
+def limit_of_order(order: Place, price: int) -> Limit:
+    use: Use = "immediate" if order.time_in_force in ("ioc", "fok") else "resting"
+    return Limit({canonical(order.instrument): 1}, order.side, price, use, bool(order.reduce_only))
 
 
 def limit_of_maker(quote: FirmQuote) -> Limit:

@@ -11,17 +11,16 @@ from datetime import datetime
 from typing import Any, NamedTuple, Self
 
 from ._actions import Amend
-from ._errors import InvalidInput
+from ._errors import InvalidInput, ReadError
+from ._forwards import Forwards
 from ._limits import Limit
 from ._model import Document
 from ._process import cached_property
-from ._wire import CONTRACTS, DOLLARS, to_units
+from ._wire import DOLLARS, to_units
 
 # Reads a path with parameters, or raises `ReadError`.
 Read = Callable[[str, dict[str, str]], Awaitable[Document]]
 
-# How many levels of a book are read on each side.
-LEVELS_MAX: int = 100
 # A price this many times the mark, or this small a part of it, has probably gained or lost a digit.
 _SLIP_FACTOR: int = 5
 # Such a price counts as far at this part of the urgent tolerance, so that cheap options and spreads are guarded too.
@@ -81,7 +80,9 @@ class MarkedPrices(NamedTuple):
     def is_far(self, price: int, limit: Limit) -> bool:
         """Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing."""
         tolerance = self.urgent_tolerance if limit.is_urgent else self._tolerance
-        return self._loss(price, limit.side) > tolerance or self.is_slip(price, limit.side)
+        # The limit of a market order lies 1 % beyond the best price.
+        slippage = abs(self.mark) // 100 if limit.use == "immediate" else 0
+        return self._loss(price, limit.side) > tolerance + slippage or self.is_slip(price, limit.side)
 
     def is_slip(self, price: int, side: str) -> bool:
         """Whether a price is so far that it is off by a factor of five or has the wrong sign."""
@@ -100,12 +101,8 @@ class MarkedPrices(NamedTuple):
 class Listing:
     """A contract's or a combo's document. Most of a list is never used, so values are converted on demand."""
 
-    def __init__(self, document: Document, book: Document | None = None) -> None:
+    def __init__(self, document: Document) -> None:
         self._document: Document = document
-        self._book: Document | None = book
-
-    def with_book(self, book: Document) -> "Listing":
-        return Listing(self._document, book)
 
     @cached_property
     def index(self) -> int | None:
@@ -132,23 +129,12 @@ class Listing:
         offers = [price for key in keys if (price := units(self._document.get(key))) is not None]
         return (min if side == "buy" else max)(offers, default=None)
 
-    def levels_for(self, side: str) -> list[tuple[int, int]] | None:
-        """The prices and quantities that an order of this side can trade with. None unless the book has been read."""
-        if self._book is None:
-            return None
-        return [
-            (price, units(level.get("quantity"), CONTRACTS) or 0)
-            for level in rows(self._book, "asks" if side == "buy" else "bids")
-            if (price := units(level.get("price"))) is not None
-        ]
-
 
 @dataclass(frozen=True)
 class OpenOrder:
     instrument: str
     side: str
     price: int
-    remaining: int
     is_reduce_only: bool
     seen_at: float = field(default_factory=time.monotonic)
 
@@ -165,7 +151,7 @@ class MarketMemory:
 
     def __init__(self) -> None:
         self._listings: dict[str, dict[str, tuple[Listing | None, float]]] = {"instruments": {}, "combos": {}}
-        self._volatilities: dict[tuple[str, datetime], tuple[int, int]] = {}
+        self._forwards: Forwards | None = None
         # By the name of a whole list, or by the account whose orders were read.
         self._read_at: dict[str, float] = {}
         self._orders: dict[tuple[str, str, str], OpenOrder] = {}
@@ -190,9 +176,8 @@ class MarketMemory:
             (ratio, None if is_combo(leg) else self.prices(leg)) for leg, ratio in listing.legs.items()
         )
 
-    def volatilities(self, underlying: str, expiry: datetime) -> tuple[int, int] | None:
-        """The lowest and the highest of an expiry's five middle pillars. The wings would excuse twice a fair price."""
-        return self._volatilities.get((underlying, expiry))
+    def price_at(self, underlying: str, option: int, volatility: int) -> int | None:
+        return self._forwards.price(underlying, option, volatility) if self._forwards else None
 
     def order(self, account: str, amendment: Amend) -> OpenOrder | None:
         key, number = ("clientId", amendment.client_id) if amendment.order is None else ("id", amendment.order)
@@ -208,8 +193,7 @@ class MarketMemory:
             side = row.get("side") or (earlier.side if earlier else None)
             if side and (price := units(row.get("price"))) is not None:
                 is_reduce_only = row.get("reduceOnly", earlier.is_reduce_only if earlier else may_be_reduce_only)
-                remaining = units(row.get("remaining"), CONTRACTS) or 0
-                order = OpenOrder(str(row.get("instrument")), side, price, remaining, bool(is_reduce_only))
+                order = OpenOrder(str(row.get("instrument")), side, price, bool(is_reduce_only))
                 for key in ("id", "clientId"):
                     if row.get(key) is not None:
                         self._orders[account, key, str(row[key])] = order
@@ -240,25 +224,19 @@ class MarketMemory:
         self._listings[kind] = {str(row.get("name")): (Listing(row), now) for row in documents}
         self._read_at[kind] = now
 
-    async def read_book(self, read: Read, name: str) -> None:
-        book = await read(f"/v1/books/{name}", {"depth": str(LEVELS_MAX)})
-        listing, read_at = self._row(name)
-        if listing:
-            self._listings["instruments"][name] = (listing.with_book(book), read_at)
-
-    async def read_volatilities(self, read: Read, oldest: float) -> None:
+    async def read_forwards(self, read: Read, oldest: float) -> None:
         if self.is_recent("oracle", oldest):
             return
         oracle = await read("/v1/oracle", {})
-        found: dict[tuple[str, datetime], tuple[int, int]] = {}
-        for underlying in rows(oracle, "underlyings"):
-            for expiry in rows(underlying, "expiries"):
-                try:
-                    values = [to_units(text, 6, "volatility") for text in expiry["volatilities"][2:-2]]
-                    found[underlying["name"], datetime.fromisoformat(expiry["expiry"])] = (min(values), max(values))
-                except (LookupError, TypeError, ValueError):
-                    continue
-        self._volatilities = found
+        try:
+            forwards = {
+                (underlying["name"], datetime.fromisoformat(expiry["expiry"])): units(expiry["forward"]) or 0
+                for underlying in rows(oracle, "underlyings")
+                for expiry in rows(underlying, "expiries")
+            }
+            self._forwards = Forwards(forwards, datetime.fromisoformat(oracle["marketTime"]).astimezone())
+        except (LookupError, TypeError, ValueError) as error:
+            raise ReadError(f"the oracle's prices are malformed: {error!r}", "badResponse") from None
         self._read_at["oracle"] = time.monotonic()
 
     def _row(self, name: str) -> tuple[Listing | None, float]:

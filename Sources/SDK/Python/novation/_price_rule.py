@@ -1,18 +1,17 @@
 """Decides which prices are refused, from what a client remembers of the market. It reads nothing.
 
-A price that is far from the mark is refused. An order that cannot rest, or only reduces a position, counts at the worst
-price that the book would give it. Times are monotonic ones.
+A price that is far from the mark is refused, whatever the book shows. The book may change before the order arrives, and
+what looks like depth may be the sender's own order. Times are monotonic ones.
 """
 
-import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
 from ._key import Key
-from ._limits import Limit, cash_limits_in, limits_in, volatility_orders_in
-from ._marks import LEVELS_MAX, Listing, MarkedPrices, MarketMemory, is_combo
-from ._names import Names, canonical, expiry_of
+from ._limits import Limit, cash_limits_in, limit_of_order, limits_in, orders_in, volatility_orders_in
+from ._marks import Listing, MarkedPrices, MarketMemory, is_combo
+from ._names import Names, canonical
 from ._payoff import PayoffRange
 from ._wire import CONTRACTS, DOLLARS, from_units, to_units
 
@@ -32,19 +31,12 @@ class PriceRule:
         self._signer: Key = signer
 
     def limits(self, actions: Sequence[Action]) -> list[Limit]:
-        """Those of the actions, with the amendments whose orders are known."""
+        """Those of the actions, with the amendments whose orders are known, and the volatility orders."""
         limits = [limit for action in actions for limit in limits_in(action)]
         limits += [limit for action in actions for limit in cash_limits_in(action, self._signer)]
-        for action in actions:
-            if not isinstance(action, Amend) or action.price is None:
-                continue
-            order, price = self._memory.order(self._account, action), to_units(action.price, DOLLARS, "price")
-            if order and order.price != price:
-                # A total is an upper bound of what the order can still take.
-                taking = to_units(action.quantity or action.total or 0, CONTRACTS, "quantity") or order.remaining
-                limit = Limit({order.instrument: 1}, order.side, price, "resting", taking, order.is_reduce_only)
-                limits.append(limit._replace(former_price=order.price))
-        return limits
+        amended = (self._limit_of_amendment(each, actions) for each in actions if isinstance(each, Amend))
+        in_volatility = (self._limit_in_volatility(*each) for each in volatility_orders_in(actions))
+        return limits + [limit for limit in (*amended, *in_volatility) if limit]
 
     def only_reduces(self, actions: Sequence[Action]) -> bool:
         if volatility_orders_in(actions) or self._amends_unknown_order(actions):
@@ -61,16 +53,15 @@ class PriceRule:
 
     def doubts(self, actions: Sequence[Action]) -> bool:
         """Whether the remembered marks are not enough to pass the actions."""
-        if self._amends_unknown_order(actions) or self._objection_to_terms(actions):
+        if self._amends_unknown_order(actions) or any(map(_swapped_sides, actions)):
             return True
-        return any(self._prices(limit) is None or self.objection_to(limit, math.inf) for limit in self.limits(actions))
+        return any(self._prices(limit) is None or self.objection_to(limit) for limit in self.limits(actions))
 
-    def objection(self, actions: Sequence[Action], books_since: float) -> Objection | None:
-        """Only books and best prices that have been read since `books_since` can excuse a price."""
-        to_limits = (self.objection_to(limit, books_since) for limit in self.limits(actions))
-        return self._objection_to_terms(actions) or next(filter(None, to_limits), None)
+    def objection(self, actions: Sequence[Action]) -> Objection | None:
+        to_limits = (self.objection_to(limit) for limit in self.limits(actions))
+        return next(filter(None, (*map(_swapped_sides, actions), *to_limits)), None)
 
-    def objection_to(self, limit: Limit, books_since: float) -> Objection | None:
+    def objection_to(self, limit: Limit) -> Objection | None:
         subject = limit.instrument or "these legs"
         if limit.use == "beside_positions":
             return self._objection_to_cash(limit)
@@ -87,19 +78,38 @@ class PriceRule:
                 return None
             remark = f"{trade} {decimal_text(limit.price)} is far from its trigger at {decimal_text(limit.level)}"
             return coin_price or Objection(remark)
-        # Nobody knows what an option will be worth at a level of the index, so only a slipped digit shows.
-        if limit.use == "triggered" and not prices.is_slip(limit.price, limit.side):
-            return coin_price
-        if not prices.is_far(limit.price, limit):
+        if limit.index_level is not None:
+            if not _is_far_at_index_level(limit, limit.index_level, prices):
+                return coin_price
+        elif not prices.is_far(limit.price, limit):
             return None
-        worst = limit.price
-        if listing and limit.is_excusable and self._memory.read_at(subject) >= books_since:
-            price = _reach(limit, listing)
-            if price is None or not prices.is_far(price, limit):
-                return None
-            worst = price
-        remark = f"{trade} {decimal_text(worst)} is far from the mark of {decimal_text(prices.mark)}"
-        return coin_price or Objection(remark)
+        far = f"is far from the mark of {decimal_text(prices.mark)}"
+        if limit.volatility is not None:
+            return Objection(f"{trade} a volatility of {_percent(limit.volatility)} {far}", "write 65% as 0.65 or 65%")
+        objection = Objection(f"{trade} {decimal_text(limit.price)} {far}")
+        if limit.is_reduce_only and not limit.is_urgent:
+            objection = objection._replace(advice="check the price, close with a reduce-only market order")
+        return coin_price or objection
+
+    def _limit_of_amendment(self, amendment: Amend, actions: Sequence[Action]) -> Limit | None:
+        if amendment.price is None:
+            return None
+        price = to_units(amendment.price, DOLLARS, "price")
+        # No node knows an order yet that this transaction places.
+        for placed in orders_in(actions):
+            if amendment.order is None and placed.client_id == amendment.client_id:
+                return limit_of_order(placed, price)
+        order = self._memory.order(self._account, amendment)
+        if order is None or order.price == price:
+            return None
+        return Limit(
+            {order.instrument: 1}, order.side, price, "resting", order.is_reduce_only, former_price=order.price
+        )
+
+    def _limit_in_volatility(self, order: Place, wanted: Volatility) -> Limit | None:
+        name, volatility = canonical(order.instrument), wanted._millionths()
+        price = self._memory.price_at(name.partition("-")[0], self._names.id(name), volatility)
+        return None if price is None else limit_of_order(order, price)._replace(volatility=volatility)
 
     def _objection_to_cash(self, limit: Limit) -> Objection | None:
         """The positions count as one combo, of which the largest has the ratio 1. The cash makes its price worse."""
@@ -136,42 +146,12 @@ class PriceRule:
     def _prices(self, limit: Limit) -> MarkedPrices | None:
         return MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
 
-    def _objection_to_terms(self, actions: Sequence[Action]) -> Objection | None:
-        found = [
-            *map(_swapped_sides, actions),
-            *(self._far_volatility(*each) for each in volatility_orders_in(actions)),
-        ]
-        return next(filter(None, found), None)
 
-    def _far_volatility(self, order: Place, wanted: Volatility) -> Objection | None:
-        name, volatility = canonical(order.instrument), wanted._millionths()
-        marks = self._memory.volatilities(name.partition("-")[0], expiry_of(self._names.id(name)))
-        if marks is None:
-            return None
-        lowest, highest = marks
-        is_high, is_low = 2 * volatility > 3 * highest, 3 * volatility < 2 * lowest
-        if not (is_high if order.side == "buy" else is_low):
-            return None
-        remark = (
-            f"{order.side}ing {name} at a volatility of {_percent(volatility)} is far from the marks of its expiry, "
-            f"{_percent(lowest)} to {_percent(highest)}"
-        )
-        return Objection(remark, "write 65% as 0.65 or 65%")
-
-
-def _reach(limit: Limit, listing: Listing) -> int | None:
-    """The worst price at which the order would trade or rest, if any."""
-    if (levels := listing.levels_for(limit.side)) is None:
-        # Where only the best price is known, the order may trade all the way to its limit.
-        best = listing.best_for(limit.side)
-        levels = [] if best is None else [(best, 0), (limit.price, limit.taking)]
-    missing, reached = limit.taking, None
-    for price, quantity in levels:
-        if missing <= 0 or (price > limit.price if limit.side == "buy" else price < limit.price):
-            break
-        missing, reached = missing - max(0, quantity), price
-    may_go_further = limit.use != "immediate" or len(levels) >= LEVELS_MAX
-    return limit.price if missing > 0 and may_go_further else reached
+def _is_far_at_index_level(limit: Limit, level: int, prices: MarkedPrices) -> bool:
+    """Nobody knows what an option will be worth at a level of the index, but it moves no further than the index."""
+    distance = abs(level - prices.index_price)
+    worst = max(0, prices.mark + (distance if limit.side == "buy" else -distance))
+    return prices.is_slip(limit.price, limit.side) or prices._replace(mark=worst).is_far(limit.price, limit)
 
 
 def _is_unturned_amendment(former: int, price: int, side: str, prices: MarkedPrices) -> bool:
@@ -206,7 +186,7 @@ def _swapped_sides(action: Action) -> Objection | None:
 def _coin_price(limit: Limit, mark: int, listing: Listing | None) -> Objection | None:
     """Other venues quote options in the underlying coin. Typed here, such a price offers an option for a few cents."""
     name, price, index = limit.instrument or "", limit.price, listing.index if listing else None
-    if limit.side != "sell" or not name.endswith(("-C", "-P")) or index is None:
+    if limit.side != "sell" or limit.volatility is not None or not name.endswith(("-C", "-P")) or index is None:
         return None
     converted = price * index // _DOLLAR
     if not 0 < price < min(_DOLLAR, mark // 20) or converted < mark // 5 or converted // 5 > mark:
