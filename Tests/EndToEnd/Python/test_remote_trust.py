@@ -164,7 +164,7 @@ class RemoteTrustTests(unittest.TestCase):
         for query in queries:
             self.assertEqual(self.command(*query)["account"], self.payee)
         other = self.direct.account(self.bob().account, proof=True).document
-        for lie in ({"balance": "1.000000"}, {"proof": None}, other):
+        for lie in ({"balances": {"USD": "1.000000"}}, {"proof": None}, other):
             self.proxy.edits[f"/v1/accounts/{self.payee}"] = methodcaller("update", lie)
             for query in queries:
                 self.command(*query, code=1, says="not proven")
