@@ -33,6 +33,12 @@ UPGRADE_STEPS: tuple[UpgradeStep, ...] = (
         new='--secret-file "$D/bob/secret" --revealed --key bob',
         announcement="--revealed",
     ),
+    UpgradeStep(
+        "docs/governance.md",
+        old="--amount 20000 --key bob\nnovation fund house-capital --amount 5000",
+        new="--amount 20000 --gift --key bob\nnovation fund house-capital --amount 5000 --gift",
+        announcement="--gift",
+    ),
     # No test here runs the next two examples.
     UpgradeStep(
         "docs/running-a-node.md",

@@ -121,7 +121,7 @@ class Quorum:
             return dict(self.node.get("/v1/liquidations")["funds"])
 
         before = Decimal(funds()["insurance"])
-        self.send("bob", "fund", "insurance", "--amount", 5_000)
+        self.send("bob", "fund", "insurance", "--amount", 5_000, "--gift")
         self.check(Decimal(funds()["insurance"]) >= before + 5_000, "anybody pays into the insurance fund")
         payment = ("payment", "--amount", 100, "--to", "vault")
         # A short future on little more than its initial margin leaves a loss that the default fund has to cover.

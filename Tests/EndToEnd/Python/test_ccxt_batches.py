@@ -218,12 +218,12 @@ class CcxtWideSpreadTests(TwoTraders):
     def test_a_stop_that_has_been_reached_already_is_refused_with_its_entry(self) -> None:
         symbol, mark = self.contract("-4550-P")
         self.addCleanup(execute, self.accounts["maker2"], Cancel(all=True))
-        index, ask = self.taker.fetch_ticker(symbol)["indexPrice"], mark * 11 // 10
+        index, ask = self.taker.fetch_ticker(symbol)["indexPrice"], mark * 103 // 100
         self.offer(symbol, 1, ask)
         buy = partial(patiently, self.taker.create_order, symbol, "limit", "buy", 1, ask)
         # A put falls as the index rises, so its stop belongs above the index.
-        on_index = {"priceType": "index", "price": mark}
-        for stop in (mark * 1.05, {**on_index, "triggerPrice": index * 0.9}):
+        on_index = {"priceType": "index", "price": mark * 3 // 4}
+        for stop in (mark * 1.015, {**on_index, "triggerPrice": index * 0.9}):
             with self.subTest(stop), self.assertRaisesRegex(ccxt.InvalidOrder, "the stop .* at once"):
                 buy({"stopLoss": stop})
         self.assertEqual(self.taker.fetch_orders(symbol), [])

@@ -89,15 +89,15 @@ class QueryTests(unittest.TestCase):
 
     def test_firm_quotes_pass_between_the_package_and_the_command(self) -> None:
         name, file, node = "BTC-24JUN26-110000-P", self.net.folder / "quote.json", ("--socket", self.net.socket)
-        own = self.maker.firm_quote(self.taker.account, name, "sell", 2, 15_000, lifetime=180)
+        own = self.maker.firm_quote(self.taker.account, name, "sell", 2, 17_000, lifetime=180)
         file.write_text(own.text)
         self.assertEqual(
             json.loads(self.net.command("rfq", "show", file, "--json", *node))["quotes"], [json.loads(own.text)]
         )
-        terms = f"--taker {self.taker.account} --leg {name} --side sell --quantity 1 --price 15100 --valid 3m".split()
+        terms = f"--taker {self.taker.account} --leg {name} --side sell --quantity 1 --price 17100 --valid 3m".split()
         other = self.taker.read_quote(self.net.command("rfq", "quote", *terms, "--key", "maker1", *node))
         fills = execute(self.taker, n.Negotiate([(own, "0.5"), (other, 1)]), proof=True).fills
-        self.assertEqual([(fill.quantity, fill.price) for fill in fills], [(Decimal("0.5"), 15_000), (1, 15_100)])
+        self.assertEqual([(fill.quantity, fill.price) for fill in fills], [(Decimal("0.5"), 17_000), (1, 17_100)])
 
     def test_an_account_shows_its_keys_acceptances_and_withdrawals(self) -> None:
         key, end = n.Key(bytes([7]) * 32).public, datetime.now(UTC) + timedelta(hours=1)

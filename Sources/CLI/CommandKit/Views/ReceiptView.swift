@@ -31,7 +31,6 @@ package enum ReceiptView {
     }
     let withdrawals = (receipt["withdrawals"]?.array ?? []).compactMap(\.scalarText)
     if !withdrawals.isEmpty { facts.add("withdrawal", withdrawals.joined(separator: ", ")) }
-    facts.add("destination", receipt["destination"]?.string.map(printable))
     let combos = (receipt["combos"]?.array ?? []).compactMap(\.string)
     if !combos.isEmpty { facts.add("combo", combos.joined(separator: ", ")) }
     facts.add("legs", receipt["legsInWords"]?.string.map(printable))

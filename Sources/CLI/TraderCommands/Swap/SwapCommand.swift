@@ -33,12 +33,12 @@ struct SwapCommand: AsyncParsableCommand {
     @Option(help: "SHA-256 hash of a secret that the other party chose.") var hash: HashArgument?
     @Option(
       name: .customLong("for"),
-      help: "Time until a refund is possible, from 1h to 30d. (default with --secret-file: 48h)")
+      help: "Time until a refund is possible, from 1h to 7d. (default with --secret-file: 48h)")
     var span: String?
     @OptionGroup var signing: SigningOptions
 
-    /// What `swap claim` wants to be left on a lock.
-    private static let shortestSpan: Timestamp = 3600 * Duration64.second
+    /// `swap claim` wants an hour to be left on a lock. One of over a week outlasts the other side's, whose owner can take both.
+    private static let usualSpans: ClosedRange<Timestamp> = 3600 * Duration64.second...7 * Duration64.day
 
     private var duration: Timestamp? {
       TimeSpan.parse(span ?? "48h").flatMap { SwapLocks.durations.contains($0) ? $0 : nil }
@@ -55,9 +55,12 @@ struct SwapCommand: AsyncParsableCommand {
           """)
       }
       guard let duration else { throw ValidationError("--for must be from 1s to 30d, such as 48h.") }
-      if duration < Self.shortestSpan, signing.submit.isStrict {
+      if !Self.usualSpans.contains(duration), signing.submit.isStrict {
         throw ValidationError(
-          "--for is under 1h, so the lock ends before coins can be confirmed. Check its unit, or add --no-strict.")
+          """
+          --for is under 1h or over 7d, so the lock may end before the coins are confirmed, or after their refund. Check \
+          its unit, or add --no-strict.
+          """)
       }
     }
 

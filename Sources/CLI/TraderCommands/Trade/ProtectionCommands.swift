@@ -117,7 +117,7 @@ struct FundCommand: AsyncParsableCommand {
   /// GOV-6
   struct Gift: ParsableArguments {
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @Flag(name: .customLong("gift"), help: "Give the money away for good. Only a test network does not need this.")
+    @Flag(name: .customLong("gift"), help: "Give the money away for good.")
     var isMeant: Bool = false
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: SigningOptions
@@ -128,12 +128,9 @@ struct FundCommand: AsyncParsableCommand {
 
     func send(to fund: SystemAccount, named name: String) async throws {
       let gift = "a gift to \(name), which never comes back"
-      if !isMeant {
-        let status = try await signing.submit.api().read(RequestPath("status"), timeout: signing.duration)
-        guard status["network"]?.string == "test" else {
-          throw CommandFailure(
-            .failed, "nothing was signed: this is no deposit, but \(gift)", hint: "to give it away, add --gift")
-        }
+      guard isMeant else {
+        throw CommandFailure(
+          .failed, "nothing was signed: this is no deposit, but \(gift)", hint: "to give it away, add --gift")
       }
       let version = try await signing.submit.api().read(RequestPath("parameters"), timeout: signing.duration)
       guard version["protocolVersion"]?.integer ?? 0 >= 3 else {

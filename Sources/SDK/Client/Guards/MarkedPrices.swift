@@ -47,13 +47,14 @@ struct MarkedPrices: Sendable {
     mark = Price(clamping: sum)
   }
 
+  /// Whether a price lies within a tenth of the urgent tolerance from the mark, on either side.
+  func isClose(_ price: Price) -> Bool { abs(Int128(price) - Int128(mark)) * 10 <= urgentTolerance }
+
   /// Whether a combo order's new price looks as if it were meant for the entered legs, and not for the listed ones.
   ///
   /// An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and the
-  /// mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that too, so
-  /// those within a tenth of the urgent tolerance pass.
+  /// mark, or is worse than the mark and nearer to the double of each.
   func isUnturnedAmendment(from former: Price, to price: Price, for side: Side) -> Bool {
-    guard abs(Int128(price) - Int128(mark)) * 10 > urgentTolerance else { return false }
     let references = [former, mark]
     let isReversed = references.allSatisfy { $0.signum() * price.signum() < 0 }
     let isMultiplied = references.allSatisfy {

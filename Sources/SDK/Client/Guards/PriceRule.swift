@@ -82,10 +82,14 @@ struct PriceRule {
     let far = "is far from the mark of \(prices.mark.usdText)"
     if let volatility = limit.volatility {
       let percent = HumanText.decimal(Decimal.format(volatility / 1000, scale: 1))
-      return Objection(remark: "\(trade) a volatility of \(percent)% \(far)", advice: "write 65% as 0.65 or 65%")
+      return Objection(
+        remark: "\(trade) a volatility of \(percent)%, or \(limit.price.usdText) USD, \(far)",
+        advice: "check the side and the volatility")
     }
     var objection = Objection(remark: "\(trade) \(limit.price.usdText) \(far)")
-    if limit.isReduceOnly, !limit.isUrgent {
+    if limit.use == .immediate {
+      objection.advice = "check the side and the limit or slippage, make it reduce-only if it closes a position"
+    } else if limit.isReduceOnly, !limit.isUrgent {
       objection.advice = "check the price, close with a reduce-only market order"
     }
     return coinPrice ?? objection
@@ -128,11 +132,12 @@ struct PriceRule {
   /// These can lie within the tolerance, or on the side of the mark that is never far.
   private func objectionToCombo(in limit: PriceLimit, named subject: String) -> Objection? {
     let legs = limit.instrument.flatMap(listing)?.comboLegs(underlyings: underlyings) ?? limit.legs
-    guard let range = PayoffRange(legs: legs) else { return nil }
+    // Honest prices cross the ends of the range a little: a box has one value only, and a mark near zero changes its sign.
+    guard let range = PayoffRange(legs: legs), prices(of: limit)?.isClose(limit.price) != true else { return nil }
     let trade = "\(limit.side == .buy ? "buying" : "selling") \(subject) at \(limit.price.usdText)"
     if range.excludes(limit.price, for: limit.side) {
       return Objection(
-        remark: "\(trade) is outside the possible value of the listed legs, which is \(range.text)",
+        remark: "\(trade) is outside the possible value of the legs, which is \(range.text)",
         advice: "check the signs of the legs and of the price")
     }
     guard let former = limit.formerPrice,

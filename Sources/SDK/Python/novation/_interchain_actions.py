@@ -23,8 +23,9 @@ from ._wire import (
 )
 
 _SWAP, _LINK, _SHARD, _BOOK = 215, 216, 217, 219
-# What `novation swap claim` wants to be left on a lock.
+# `novation swap claim` wants an hour to be left on a lock. One of over a week outlasts the other side's.
 _LOCK_SECONDS_MIN: int = 3600
+_LOCK_SECONDS_MAX: int = 7 * 86_400
 
 
 def _action(system: int, tag: int, *fields: bytes) -> bytes:
@@ -55,10 +56,11 @@ class SwapLock(Action):
 
 def require_claimable_locks(actions: Iterable[Action]) -> None:
     for lock in (action for action in actions if isinstance(action, SwapLock)):
-        if to_units(lock.seconds, SECONDS, "seconds") < _LOCK_SECONDS_MIN * 10**SECONDS:
+        nanoseconds = to_units(lock.seconds, SECONDS, "seconds")
+        if not _LOCK_SECONDS_MIN * 10**SECONDS <= nanoseconds <= _LOCK_SECONDS_MAX * 10**SECONDS:
             raise InvalidInput(
-                f"nothing was signed: a lock of {lock.seconds} seconds ends before coins can be confirmed; "
-                f"give at least {_LOCK_SECONDS_MIN}, or set trader.strict = False"
+                f"nothing was signed: a lock of {lock.seconds} seconds may end before the coins are confirmed, or "
+                f"after their refund; give {_LOCK_SECONDS_MIN} to {_LOCK_SECONDS_MAX}, or set trader.strict = False"
             )
 
 

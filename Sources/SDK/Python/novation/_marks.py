@@ -63,7 +63,7 @@ class MarkedPrices(NamedTuple):
         return cls(mark, index_price, tick, contracts)
 
     @property
-    def urgent_tolerance(self) -> int:
+    def _urgent_tolerance(self) -> int:
         """For an order that has to trade in a fast market: half the mark, but at most 5 % of the index."""
         return max(min(abs(self.mark) // 2, self.index_price // 20), self._least_tolerance)
 
@@ -77,16 +77,20 @@ class MarkedPrices(NamedTuple):
         """0.2 % of the index for each contract, and two ticks."""
         return max(self.contracts * self.index_price // 500, 2 * self.tick)
 
+    def is_close(self, price: int) -> bool:
+        """Whether a price lies within a tenth of the urgent tolerance from the mark, on either side."""
+        return abs(price - self.mark) * 10 <= self._urgent_tolerance
+
     def is_far(self, price: int, limit: Limit) -> bool:
         """Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing."""
-        tolerance = self.urgent_tolerance if limit.is_urgent else self._tolerance
+        tolerance = self._urgent_tolerance if limit.is_urgent else self._tolerance
         # The limit of a market order lies 1 % beyond the best price.
         slippage = abs(self.mark) // 100 if limit.use == "immediate" else 0
         return self._loss(price, limit.side) > tolerance + slippage or self.is_slip(price, limit.side)
 
     def is_slip(self, price: int, side: str) -> bool:
         """Whether a price is so far that it is off by a factor of five or has the wrong sign."""
-        if self._loss(price, side) <= max(self.urgent_tolerance // _SLIP_TOLERANCE_DIVISOR, 2 * self.tick):
+        if self._loss(price, side) <= max(self._urgent_tolerance // _SLIP_TOLERANCE_DIVISOR, 2 * self.tick):
             return False
         # To buy a combo with a negative mark is to sell its opposite.
         size = -price if self.mark < 0 else price

@@ -85,9 +85,13 @@ class PriceRule:
             return None
         far = f"is far from the mark of {decimal_text(prices.mark)}"
         if limit.volatility is not None:
-            return Objection(f"{trade} a volatility of {_percent(limit.volatility)} {far}", "write 65% as 0.65 or 65%")
+            remark = f"{trade} a volatility of {_percent(limit.volatility)}, or {decimal_text(limit.price)} USD, {far}"
+            return Objection(remark, "check the side and the volatility")
         objection = Objection(f"{trade} {decimal_text(limit.price)} {far}")
-        if limit.is_reduce_only and not limit.is_urgent:
+        if limit.use == "immediate":
+            advice = "check the side and the limit or slippage, make it reduce-only if it closes a position"
+            objection = objection._replace(advice=advice)
+        elif limit.is_reduce_only and not limit.is_urgent:
             objection = objection._replace(advice="check the price, close with a reduce-only market order")
         return coin_price or objection
 
@@ -127,14 +131,16 @@ class PriceRule:
         """These can lie within the tolerance, or on the side of the mark that is never far."""
         listing = self._memory.listing(subject) if is_combo(subject) else None
         legs = listing.legs if listing else limit.legs
-        if len(legs) < 2:
+        prices = self._prices(limit)
+        # Honest prices cross the ends of the range a little: a box has one value, and a mark near zero changes sign.
+        if len(legs) < 2 or (prices and prices.is_close(limit.price)):
             return None
         trade = f"{limit.side}ing {subject} at {decimal_text(limit.price)}"
         payoff = PayoffRange.of_legs({self._names.id(name): ratio for name, ratio in legs.items()})
         if payoff.excludes(limit.price, limit.side):
-            remark = f"{trade} is outside the possible value of the listed legs, which is {payoff}"
+            remark = f"{trade} is outside the possible value of the legs, which is {payoff}"
             return Objection(remark, "check the signs of the legs and of the price")
-        former, prices = limit.former_price, self._prices(limit)
+        former = limit.former_price
         if former is None or prices is None or not _is_unturned_amendment(former, limit.price, limit.side, prices):
             return None
         remark = f"{trade} would reverse or multiply the order's price of {decimal_text(former)}"
@@ -158,11 +164,8 @@ def _is_unturned_amendment(former: int, price: int, side: str, prices: MarkedPri
     """Whether a combo order's new price looks as if it were meant for the entered legs, and not for the listed ones.
 
     An amendment names no legs, so nothing can turn it. Such a price has the other sign than both the former price and
-    the mark, or is worse than the mark and nearer to the double of each. Around a mark near zero honest prices do that
-    too, so those within a tenth of the urgent tolerance pass.
+    the mark, or is worse than the mark and nearer to the double of each.
     """
-    if abs(price - prices.mark) * 10 <= prices.urgent_tolerance:
-        return False
     references = (former, prices.mark)
     is_reversed = all(price * each < 0 for each in references)
     is_multiplied = all(price * each > 0 and 2 * abs(price) > 3 * abs(each) for each in references)

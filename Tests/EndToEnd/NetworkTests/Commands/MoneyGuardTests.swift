@@ -17,7 +17,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let withdraw = ["withdraw", "--amount", "30", "--destination", Self.bank, "--key", "alice"]
       let action = #"{"type": "withdraw", "amount": "30", "destination": "\#(Self.bank)"}"#
-      #expect(try succeed(devnet.ask(withdraw))["destination"].text == Self.bank)
+      #expect(try succeed(devnet.ask(withdraw))["note"].text.hasSuffix(Self.bank))
       try succeed(devnet.ask(withdraw + ["--group-key", devnet.groupKey]))
       try succeed(devnet.ask(["submit", "-", "--key", "alice"], input: #"{"actions": [\#(action)]}"#))
 
@@ -63,6 +63,7 @@ extension NetworkTests {
         ("withdraw --amount 10 --destination A --destination B --key alice", "--destination is given more than once"),
         ("swap claim --payer alice --secret-file secret --key bob", "--revealed"),
         ("swap lock --to bob --amount 100 --hash \(hex) --key alice", "give --for"),
+        ("swap lock --to bob --amount 100 --hash \(hex) --for 24d --key alice", "over 7d"),
         ("swap lock --to bob --amount 100 --hash \(hex) --for 48s --key alice", "--for is under 1h"),
         ("withdraw --amount 10 --destination \t --key alice", "destination is blank"),
         (
