@@ -197,18 +197,9 @@ area("Services") {
   module("VaultServices", uses: ["ServiceRuntime"], .unoptimised)
   tests("Runtime", "Feeder", "ShardServices", "Vault", uses: ["BlockSimulator", "Node"])
 }
-area("Lab") {
+area("Tools") {
   // Socket polling for `Benchmarks`, in C
   module("CPoll", as: .c)
-  // A naive second clearing engine and a plaintext private book
-  module("Reference", uses: ["Clearing"])
-  // Virtual time, network and disks around many replicas
-  module("Simulator", uses: ["HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
-  // Linked networks, shards and private books with honest and dishonest actors, block by block
-  module("BlockSimulator", uses: ["Reference", "Segments"])
-  // Trains and evaluates tuning models in the simulator
-  module("Training", uses: ["Simulator"])
-  tests("Training")
   // The CSV reader, and the layouts and units of recorded option chains
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
   let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator"]
@@ -230,6 +221,18 @@ area("CLI") {
   module("novation", uses: ["OperatorCommands", "TraderCommands"], .unoptimised, as: .executable)
 }
 
+// The laboratory, which is in no release.
+testFolder("Lab") {
+  // A naive second clearing engine and a plaintext private book
+  module("Reference", uses: ["Clearing"])
+  // Virtual time, network and disks around many replicas
+  module("Simulator", uses: ["HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
+  // Linked networks, shards and private books with honest and dishonest actors, block by block
+  module("BlockSimulator", uses: ["Reference", "Segments"])
+  // Trains and evaluates tuning models in the simulator
+  module("Training", uses: ["Simulator"])
+}
+testFolder("Unit/Lab") { tests("Training", uses: ["Training"]) }
 testFolder("Support") {
   module("TestSupport", .unoptimised)
   module("AllocationCounter", as: .c)
