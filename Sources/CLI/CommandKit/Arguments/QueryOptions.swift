@@ -23,6 +23,53 @@ package struct QueryOptions: ParsableArguments {
 
   package init() {}
 
+  /// Reads the document at `path`, and prints it as `render` shows it to people. The JSON is printed without being decoded.
+  package func show<Document: Decodable>(
+    _ type: Document.Type, at path: RequestPath, _ render: (Document, Style) -> String
+  ) async throws {
+    guard json.json else { return print(try await read(type, at: path), render) }
+    Terminal.output.line(JSONText.render(try await read(JSONValue.self, at: path).document))
+  }
+
+  package func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws
+    -> NodeAnswer<Document>
+  {
+    try await socket.api.answer(type, at: proven(path), timeout: timeout.timeout.duration)
+  }
+
+  /// The same, waiting for the node's history index if necessary.
+  package func readHistory<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws
+    -> NodeAnswer<Document>
+  {
+    try await socket.api.readHistory(type, at: proven(path), timeout: timeout.timeout.duration)
+  }
+
+  /// The answer to a question about the same state that a read would see.
+  package func ask<Document: Decodable>(_ type: Document.Type, at path: RequestPath, _ question: some Encodable)
+    async throws -> NodeAnswer<Document>
+  {
+    try await socket.api.answer(type, at: state(path), to: question, timeout: timeout.timeout.duration)
+  }
+
+  /// The node's JSON, or the document as `render` shows it to people, followed by the state that it describes.
+  ///
+  /// - Parameter edit: For a command whose JSON is a part of the node's, or has more.
+  package func print<Document>(
+    _ answer: NodeAnswer<Document>, json edit: (JSONValue) -> JSONValue, _ render: (Document, Style) -> String
+  ) {
+    guard !json.json else { return Terminal.output.line(JSONText.render(edit(answer.json))) }
+    let style = Terminal.output.style
+    Terminal.output.show(render(answer.document, style))
+    guard let state = answer.state else { return }
+    Terminal.output.line(style(.dim, "at height \(state.height), \(state.consistency)"))
+  }
+
+  package func print<Document>(_ answer: NodeAnswer<Document>, _ render: (Document, Style) -> String) {
+    print(answer, json: { $0 }, render)
+  }
+
+  private func proven(_ path: RequestPath) -> RequestPath { state(path).with("proof", proof ? "true" : nil) }
+
   package func read(_ path: RequestPath) async throws -> JSONValue {
     try await socket.api.read(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
   }
@@ -74,7 +121,9 @@ package struct QueryOptions: ParsableArguments {
 
 extension NodeAPI {
   /// A node builds its index on the first request, which can take minutes. The timeout is for each answer.
-  package func readHistory(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
+  package func readHistory<Document: Decodable>(_ type: Document.Type, at path: RequestPath, timeout: Duration)
+    async throws -> NodeAnswer<Document>
+  {
     let progress: Progress = Progress("indexing")
     defer { progress.finish() }
     while true {
@@ -85,11 +134,15 @@ extension NodeAPI {
         throw NodeAPI.failure(error)
       }
       try await releaseCheck?.require(of: client)
-      if reply.status == 200, let document = JSONText.parse(JSONValue.self, reply.body) { return document }
+      if reply.status == 200 { return try NodeAnswer(reply.body) }
       let refusal: (code: String, failure: CommandFailure) = NodeAPI.refusal(reply)
       guard refusal.code == "indexing" else { throw refusal.failure }
       progress.update(refusal.failure.message)
       try await Task.sleep(for: .milliseconds(200))
     }
+  }
+
+  package func readHistory(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
+    try await readHistory(JSONValue.self, at: path, timeout: timeout).document
   }
 }
