@@ -170,26 +170,6 @@ def alerts(path: Path) -> Iterator[Row]:
         }
 
 
-def modules(manifest: Path) -> Iterator[Row]:
-    for area, body in re.findall(r'(?ms)^area\("(\w+)"\) \{(.*?)^\}', read(manifest)):
-        for comment, name in re.findall(r'(?:// (.*)\n +)?module\(\s*"(\w+)"', body):
-            if not comment:
-                raise Unreadable(f"the module {name} needs a comment on the line above it")
-            yield {"Area": area, "Module": f"`{name}`", "Responsibility": comment}
-
-
-def swift_api(module: Path) -> Iterator[Row]:
-    rows = []
-    for each in declarations(read(module)):
-        opened = TYPE.match(each.code)
-        owner = f"{each.scope}.{opened[1]}".lstrip(".") if opened else each.scope
-        code = each.code if "(" in each.code.split(" = ")[0] else each.code.split(" = ")[0]
-        # A property's default closure has been cut off like a body.
-        code = code.removesuffix(" =")
-        rows.append((owner, not opened, {"Type": f"`{owner}`", "Declaration": f"`{code}`", "Meaning": each.comment}))
-    yield from (row for _, _, row in sorted(rows, key=lambda entry: entry[:2]))
-
-
 KINDS: list[Callable[..., Iterator[Row]]] = [
     rejections,
     actions,
@@ -197,8 +177,6 @@ KINDS: list[Callable[..., Iterator[Row]]] = [
     market_parameters,
     metrics,
     alerts,
-    modules,
-    swift_api,
 ]
 
 

@@ -46,7 +46,6 @@ class ReferenceTests(unittest.TestCase):
         for kind, source, old, new in (
             ("rejections", f"{MODEL}/Rejection.swift", " = 0\n", "  case novel = 255\n"),
             ("actions", f"{MODEL}/Transactions/ActionTag.swift", " = 0\n", "  case novel = 255\n"),
-            ("modules", "Package.swift", 'area("Base") {\n', '  module("novel")\n'),
             ("metrics", "Sources/Node/Node/Metrics/NodeMetrics.swift", "{\n", '.gauge("novel", help)\n'),
         ):
             with self.subTest(kind):
@@ -54,7 +53,6 @@ class ReferenceTests(unittest.TestCase):
                 self.assertIn("novel", self.refusal(self.source, old, old + new))
 
     def test_prose_inside_a_block_is_not_overwritten(self) -> None:
-        self.prepare("modules", "Package.swift")
         self.assertIn("<!-- end -->", self.refusal(self.page, "<!-- end", "A remark.\n<!-- end"))
 
     def test_every_governed_parameter_is_found(self) -> None:
