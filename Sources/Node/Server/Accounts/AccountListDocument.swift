@@ -1,6 +1,6 @@
 // A page of accounts, and its JSON form.
 
-import APIModel
+package import APIModel
 import Clearing
 import Primitives
 
@@ -13,24 +13,24 @@ struct AccountPage: Sendable {
   var next: String?
 }
 
-struct AccountListDocument: Encodable {
-  private struct Row: Encodable {
-    let account: String
-    let address: String
-    let balance: String
-    let equity: String
-    let initial: String
-    let maintenance: String
-    let excess: String
-    @Nullable var marginUse: String?
+package struct AccountListDocument: Codable {
+  package struct Row: Codable {
+    package let account: String
+    package let address: String
+    package let balance: String
+    package let equity: String
+    package let initial: String
+    package let maintenance: String
+    package let excess: String
+    @Nullable package var marginUse: String?
   }
 
-  private let accounts: [Row]
-  private let fromHeight: UInt64
-  private let height: UInt64
-  private let stateRoot: String
-  private let consistency: String
-  @Nullable private var next: String?
+  package let accounts: [Row]
+  package let fromHeight: UInt64
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
+  @Nullable package var next: String?
 
   init(_ page: AccountPage) {
     accounts = page.accounts.map { row in

@@ -1,35 +1,35 @@
 // The JSON documents of an account's orders, fills and P&L.
 
-import APIModel
+package import APIModel
 import Clearing
 import History
 import Primitives
 
-struct AccountOrderDocument: Encodable, Sendable {
+package struct AccountOrderDocument: Codable, Sendable {
   private static let changeNames: [(change: OrderChanges, name: String)] = [
     (.placed, "placed"), (.triggered, "triggered"), (.amended, "amended"), (.filled, "filled"), (.closed, "closed"),
   ]
 
-  let account: String
-  let id: String
-  @Nullable var clientId: String?
-  let instrument: String
-  @Nullable var side: String?
-  @Nullable var price: String?
-  let quantity: String
-  let filled: String
-  let remaining: String
-  @Nullable var averagePrice: String?
-  @Nullable var fee: String?
-  let state: String
-  @Nullable var reason: String?
-  @Nullable var timeInForce: String?
-  let origin: String
-  let placed: String
-  let height: UInt64
-  let time: String
+  package let account: String
+  package let id: String
+  @Nullable package var clientId: String?
+  package let instrument: String
+  @Nullable package var side: String?
+  @Nullable package var price: String?
+  package let quantity: String
+  package let filled: String
+  package let remaining: String
+  @Nullable package var averagePrice: String?
+  @Nullable package var fee: String?
+  package let state: String
+  @Nullable package var reason: String?
+  @Nullable package var timeInForce: String?
+  package let origin: String
+  package let placed: String
+  package let height: UInt64
+  package let time: String
   /// Only in a stream.
-  let changes: [String]?
+  package let changes: [String]?
 
   init(_ order: OrderEntry, changes: OrderChanges? = nil, underlyings: [UnderlyingTerms]) {
     (account, id) = (order.account.hex, String(order.id))
@@ -48,23 +48,23 @@ struct AccountOrderDocument: Encodable, Sendable {
   }
 }
 
-struct AccountFillDocument: Encodable, Sendable {
-  let account: String
-  let kind: String
-  let instrument: String
-  let side: String
-  let price: String
-  let quantity: String
-  let fee: String
-  @Nullable var role: String?
-  @Nullable var order: String?
-  @Nullable var clientId: String?
-  @Nullable var trade: UInt64?
-  @Nullable var combo: String?
-  let position: String
-  let realised: String
-  let height: UInt64
-  let time: String
+package struct AccountFillDocument: Codable, Sendable {
+  package let account: String
+  package let kind: String
+  package let instrument: String
+  package let side: String
+  package let price: String
+  package let quantity: String
+  package let fee: String
+  @Nullable package var role: String?
+  @Nullable package var order: String?
+  @Nullable package var clientId: String?
+  @Nullable package var trade: UInt64?
+  @Nullable package var combo: String?
+  package let position: String
+  package let realised: String
+  package let height: UInt64
+  package let time: String
 
   init(_ fill: Fill, of account: AccountID, height: Height, time: Timestamp, underlyings: [UnderlyingTerms]) {
     (self.account, kind) = (account.hex, "\(fill.kind)")
@@ -82,40 +82,40 @@ struct AccountFillDocument: Encodable, Sendable {
 }
 
 /// The blocks that an answer is made from.
-struct CoverageDocument: Encodable, Sendable {
+package struct CoverageDocument: Codable, Sendable {
   /// Whether they go back to the market's genesis.
-  let complete: Bool
-  let fromHeight: UInt64
-  let fromTime: String
+  package let complete: Bool
+  package let fromHeight: UInt64
+  package let fromTime: String
 }
 
-struct OrderHistoryDocument: Encodable, Sendable {
-  let account: String
-  let orders: [AccountOrderDocument]
-  @Nullable var next: String?
-  let coverage: CoverageDocument
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+package struct OrderHistoryDocument: Codable, Sendable {
+  package let account: String
+  package let orders: [AccountOrderDocument]
+  @Nullable package var next: String?
+  package let coverage: CoverageDocument
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }
 
-struct OrderLookupDocument: Encodable, Sendable {
-  let order: AccountOrderDocument
-  let coverage: CoverageDocument
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+package struct OrderLookupDocument: Codable, Sendable {
+  package let order: AccountOrderDocument
+  package let coverage: CoverageDocument
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }
 
-struct HeightDocument: Encodable, Sendable {
-  let time: String
+package struct HeightDocument: Codable, Sendable {
+  package let time: String
   /// The first block at or after `time`; null if there is none yet.
-  @Nullable var found: UInt64?
-  let first: UInt64
-  @Nullable var firstTime: String?
+  @Nullable package var found: UInt64?
+  package let first: UInt64
+  @Nullable package var firstTime: String?
   /// An earlier block at or after `time` may have existed.
-  let mayBePruned: Bool
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+  package let mayBePruned: Bool
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }

@@ -1,28 +1,28 @@
 // The JSON documents of past trades, candles, the ticker and settlement prices.
 
-import APIModel
+package import APIModel
 import History
 import Primitives
 
-struct TradesDocument: Encodable, Sendable {
-  let trades: [TradeDocument]
-  @Nullable var next: String?
+package struct TradesDocument: Codable, Sendable {
+  package let trades: [TradeDocument]
+  @Nullable package var next: String?
   /// Only on a page from the index.
-  let coverage: CoverageDocument?
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+  package let coverage: CoverageDocument?
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }
 
-struct CandleDocument: Encodable, Sendable {
-  let time: String
-  let open: String
-  let high: String
-  let low: String
-  let close: String
-  let volume: String
-  let turnover: String
-  let trades: Int64
+package struct CandleDocument: Codable, Sendable {
+  package let time: String
+  package let open: String
+  package let high: String
+  package let low: String
+  package let close: String
+  package let volume: String
+  package let turnover: String
+  package let trades: Int64
 
   init(_ candle: Candle) {
     (open, high, low, close) = (money(candle.open), money(candle.high), money(candle.low), money(candle.close))
@@ -31,44 +31,44 @@ struct CandleDocument: Encodable, Sendable {
   }
 }
 
-struct CandlesDocument: Encodable, Sendable {
-  let name: String
-  let interval: String
-  let candles: [CandleDocument]
-  @Nullable var next: String?
-  let coverage: CoverageDocument
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+package struct CandlesDocument: Codable, Sendable {
+  package let name: String
+  package let interval: String
+  package let candles: [CandleDocument]
+  @Nullable package var next: String?
+  package let coverage: CoverageDocument
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }
 
-struct TickerDocument: Encodable, Sendable {
-  let name: String
-  let from: String
-  let time: String
-  @Nullable var open: String?
-  @Nullable var high: String?
-  @Nullable var low: String?
-  @Nullable var last: String?
-  @Nullable var change: String?
-  let volume: String
-  let turnover: String
-  let trades: Int64
-  @Nullable var bestBid: String?
-  @Nullable var bestAsk: String?
-  @Nullable var markPrice: String?
-  let coverage: CoverageDocument
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+package struct TickerDocument: Codable, Sendable {
+  package let name: String
+  package let from: String
+  package let time: String
+  @Nullable package var open: String?
+  @Nullable package var high: String?
+  @Nullable package var low: String?
+  @Nullable package var last: String?
+  @Nullable package var change: String?
+  package let volume: String
+  package let turnover: String
+  package let trades: Int64
+  @Nullable package var bestBid: String?
+  @Nullable package var bestAsk: String?
+  @Nullable package var markPrice: String?
+  package let coverage: CoverageDocument
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }
 
-struct SettlementPriceDocument: Encodable, Sendable {
-  let expiry: String
-  let price: String
-  let positions: UInt32
-  let height: UInt64
-  let time: String
+package struct SettlementPriceDocument: Codable, Sendable {
+  package let expiry: String
+  package let price: String
+  package let positions: UInt32
+  package let height: UInt64
+  package let time: String
 
   init(_ settled: SettlementPrice) {
     (expiry, price, positions) = (ISO8601.format(settled.expiry), money(settled.price), settled.positions)
@@ -76,12 +76,12 @@ struct SettlementPriceDocument: Encodable, Sendable {
   }
 }
 
-struct SettlementsDocument: Encodable, Sendable {
-  let underlying: String
-  let settlements: [SettlementPriceDocument]
-  @Nullable var next: String?
-  let coverage: CoverageDocument
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+package struct SettlementsDocument: Codable, Sendable {
+  package let underlying: String
+  package let settlements: [SettlementPriceDocument]
+  @Nullable package var next: String?
+  package let coverage: CoverageDocument
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 }

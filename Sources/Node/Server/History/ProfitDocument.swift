@@ -1,55 +1,55 @@
 // An account's P&L: the history's records, valued at the marks of the same height.
 
-import APIModel
+package import APIModel
 import Clearing
 import History
 import Ledger
 import Primitives
 
-struct ProfitDocument: Encodable, Sendable {
-  struct Position: Encodable, Sendable {
-    let instrument: String
-    let quantity: String
+package struct ProfitDocument: Codable, Sendable {
+  package struct Position: Codable, Sendable {
+    package let instrument: String
+    package let quantity: String
     /// Null, like the mark, for a closed position.
-    @Nullable var averagePrice: String?
-    @Nullable var markPrice: String?
-    let realised: String
-    let unrealised: String
-    let fees: String
-    let net: String
+    @Nullable package var averagePrice: String?
+    @Nullable package var markPrice: String?
+    package let realised: String
+    package let unrealised: String
+    package let fees: String
+    package let net: String
   }
 
-  struct Totals: Encodable, Sendable {
-    let realised: String
-    let unrealised: String
-    let fees: String
-    let liquidation: String
-    let net: String
+  package struct Totals: Codable, Sendable {
+    package let realised: String
+    package let unrealised: String
+    package let fees: String
+    package let liquidation: String
+    package let net: String
   }
 
   /// With `totals.net`, the first four add up to `equity`.
-  struct Reconciliation: Encodable, Sendable {
-    let opening: String
-    let deposits: String
-    let transfers: String
-    let collateral: String
+  package struct Reconciliation: Codable, Sendable {
+    package let opening: String
+    package let deposits: String
+    package let transfers: String
+    package let collateral: String
     /// Cash and positions at their marks. The margin of a collateralised account counts only its cash.
-    let equity: String
-    let cash: String
+    package let equity: String
+    package let cash: String
   }
 
   private static let closedPositionsMax: Int = 500
 
-  let account: String
+  package let account: String
   /// The open positions, on the first page, and then closed ones.
-  let positions: [Position]
-  @Nullable var next: String?
-  let totals: Totals
-  let reconciliation: Reconciliation
-  let coverage: CoverageDocument
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+  package let positions: [Position]
+  @Nullable package var next: String?
+  package let totals: Totals
+  package let reconciliation: Reconciliation
+  package let coverage: CoverageDocument
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 
   /// `reader` must be at the height of `view`. `cursor` is the first closed position of a later page.
   init(

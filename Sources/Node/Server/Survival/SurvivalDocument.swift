@@ -1,57 +1,57 @@
 // The answer of `GET /v1/accounts/{id}/survival` (DSR-9).
 
-import APIModel
+package import APIModel
 import Clearing
 import Glibc
 import Primitives
 import Survival
 
 /// Amounts, probabilities and moves are decimal strings. Moves are natural logarithms of the price ratio.
-struct SurvivalDocument: Encodable, Sendable {
-  struct Figure: Codable, Sendable {
-    struct Underlying: Codable, Sendable {
-      let underlying: String
-      @Nullable var moveUp: String?
-      @Nullable var moveDown: String?
+package struct SurvivalDocument: Codable, Sendable {
+  package struct Figure: Codable, Sendable {
+    package struct Underlying: Codable, Sendable {
+      package let underlying: String
+      @Nullable package var moveUp: String?
+      @Nullable package var moveDown: String?
       /// The index after each move.
-      @Nullable var indexUp: String?
-      @Nullable var indexDown: String?
+      @Nullable package var indexUp: String?
+      @Nullable package var indexDown: String?
     }
 
-    let buffer: String
-    @Nullable var moveUp: String?
-    @Nullable var moveDown: String?
+    package let buffer: String
+    @Nullable package var moveUp: String?
+    @Nullable package var moveDown: String?
     /// Of survival, rounded down.
-    let probability: String
-    let stressed: String
-    let underlyings: [Underlying]
+    package let probability: String
+    package let stressed: String
+    package let underlyings: [Underlying]
   }
 
-  struct Market: Encodable, Sendable {
-    let underlying: String
-    let index: String
-    let volatility: String
-    let priceAgeMilliseconds: Int64
+  package struct Market: Codable, Sendable {
+    package let underlying: String
+    package let index: String
+    package let volatility: String
+    package let priceAgeMilliseconds: Int64
   }
 
-  struct Latency: Encodable, Sendable {
-    let source: String
-    let samples: Int
-    let p50Milliseconds: Double
-    let maxMilliseconds: Double
+  package struct Latency: Codable, Sendable {
+    package let source: String
+    package let samples: Int
+    package let p50Milliseconds: Double
+    package let maxMilliseconds: Double
   }
 
-  let account: String
-  let reactionMilliseconds: Int64
-  @Nullable var hedge: Figure?
-  @Nullable var liquidation: Figure?
+  package let account: String
+  package let reactionMilliseconds: Int64
+  @Nullable package var hedge: Figure?
+  @Nullable package var liquidation: Figure?
   /// Why a figure is null.
-  @Nullable var reason: String?
-  var markets: [Market] = []
-  let latency: Latency
-  let height: UInt64
-  let stateRoot: String
-  let consistency: String
+  @Nullable package var reason: String?
+  package var markets: [Market] = []
+  package let latency: Latency
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
 
   init(
     _ result: Result<SurvivalEstimate, StalePrices>, account: AccountID, reaction: Int64, latency: SurvivalLatency,

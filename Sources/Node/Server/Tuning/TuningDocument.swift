@@ -1,6 +1,6 @@
 // `GET /v1/tuning`: the timer and batch settings in force on this node, and the measurements behind them.
 
-import APIModel
+package import APIModel
 import Hummingbird
 import Node
 import Platform
@@ -8,28 +8,28 @@ import Primitives
 import Replica
 import Tuning
 
-struct TuningDocument: Encodable, Sendable {
-  struct Model: Codable, Sendable {
-    let name: String
+package struct TuningDocument: Codable, Sendable {
+  package struct Model: Codable, Sendable {
+    package let name: String
     /// shipped | file
-    let source: String
-    let digest: String
-    let profiles: Int
-    let depth: Int
-    let fixed: Bool
+    package let source: String
+    package let digest: String
+    package let profiles: Int
+    package let depth: Int
+    package let fixed: Bool
   }
 
-  struct Settings: Encodable, Sendable {
-    let number: Int
+  package struct Settings: Codable, Sendable {
+    package let number: Int
     /// Exactly one of these two is null.
-    @Nullable var timeoutPercent: Int64?
-    @Nullable var timeoutMicroseconds: Int64?
+    @Nullable package var timeoutPercent: Int64?
+    @Nullable package var timeoutMicroseconds: Int64?
     /// Null where it follows the lane's ordering latency.
-    @Nullable var batchDelayMicroseconds: Int64?
-    let holdsBatches: Bool
-    let batchBytes: Int
-    let pauseMicroseconds: Int64
-    let expeditesPrices: Bool
+    @Nullable package var batchDelayMicroseconds: Int64?
+    package let holdsBatches: Bool
+    package let batchBytes: Int
+    package let pauseMicroseconds: Int64
+    package let expeditesPrices: Bool
 
     init(_ profile: Profile, number: Int) {
       self.number = number
@@ -43,10 +43,10 @@ struct TuningDocument: Encodable, Sendable {
     }
   }
 
-  struct Guard: Codable, Sendable {
-    let reason: String
-    @Nullable var feature: String?
-    @Nullable var remainingSeconds: Int64?
+  package struct Guard: Codable, Sendable {
+    package let reason: String
+    @Nullable package var feature: String?
+    @Nullable package var remainingSeconds: Int64?
 
     init(_ state: GuardState, at now: Instant) {
       reason = state.reason
@@ -56,16 +56,16 @@ struct TuningDocument: Encodable, Sendable {
   }
 
   /// What is in force: heuristic | learned | online.
-  let mode: String
-  @Nullable var warning: String?
-  @Nullable var model: Model?
-  let profile: Settings
+  package let mode: String
+  @Nullable package var warning: String?
+  @Nullable package var model: Model?
+  package let profile: Settings
   /// Null on an observer, and during a validator's first second.
-  @Nullable var features: [String: Int64]?
-  @Nullable var `guard`: Guard?
-  let switches: UInt64
-  let guardTrips: UInt64
-  let validator: Bool
+  @Nullable package var features: [String: Int64]?
+  @Nullable package var `guard`: Guard?
+  package let switches: UInt64
+  package let guardTrips: UInt64
+  package let validator: Bool
 
   init(_ tuner: Tuner, isValidator: Bool, info: NodeInfo, at now: Instant) {
     let setup: TuningSetup = info.tuning
