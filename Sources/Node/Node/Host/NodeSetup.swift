@@ -48,12 +48,7 @@ public struct NodeSetup: Sendable {
 
   /// Of a key of the configuration whose value is good by itself, and not for this network or machine.
   func refusal(_ section: String, _ key: String, _ message: String) -> ConfigurationError {
-    let text = (try? TOMLSource.read(configurationPath)) ?? ""
-    return ConfigurationError(problems: [
-      .init(
-        file: configurationPath, line: SourceLines(text).line(of: [section, key]), key: "\(section).\(key)",
-        message: message)
-    ])
+    ConfigurationError(problems: [.init(file: configurationPath, key: "\(section).\(key)", message: message)])
   }
 
   /// The key file, its secret still sealed.

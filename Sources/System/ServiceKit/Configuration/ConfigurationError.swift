@@ -1,12 +1,13 @@
-// Why a configuration was refused: every problem with its file, line and key.
+// Why a configuration was refused: every problem with its file, and its line or key.
 
 import Platform
 
-/// One or more problems, in the order of the file; each prints as `FILE:LINE: KEY: what is wrong and what is accepted`.
+/// One or more problems. A syntax error prints as `FILE:LINE: what is wrong`, and a bad setting as
+/// `FILE: KEY: what is wrong and what is accepted`.
 public struct ConfigurationError: Error, Equatable, CustomStringConvertible {
   public struct Problem: Sendable, Equatable, CustomStringConvertible {
     public var file: String
-    /// From 1; nil when the file as a whole is meant.
+    /// Of a syntax error, from 1.
     public var line: Int?
     /// For instance "network.max_peers"; nil for syntax.
     public var key: String?

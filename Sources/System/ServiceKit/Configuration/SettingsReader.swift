@@ -1,4 +1,4 @@
-// Reads a TOML file by a table of settings, and collects every problem with its line and key.
+// Reads a TOML file by a table of settings, and collects every problem with its key.
 
 import Platform
 import TOMLKit
@@ -8,7 +8,6 @@ public struct SettingsReader<Configuration> {
   /// The defaults, with the file's values in their places.
   public var configuration: Configuration
   public private(set) var problems: [ConfigurationError.Problem] = []
-  private let lines: SourceLines
   private let table: [String: SettingValue]
 
   /// Reads `text`, the contents of `file`. Throws only if it is not TOML; `result()` reports everything else.
@@ -18,24 +17,20 @@ public struct SettingsReader<Configuration> {
     self.file = file
     configuration = defaults
     table = SettingValue.members(of: try TOMLSource.table(of: text, file: file))
-    lines = SourceLines(text)
     read(settings)
   }
 
   /// Whether the file sets this key.
   public func has(_ section: String, _ name: String) -> Bool { table[section]?.table?[name] != nil }
 
-  /// Records a problem at the line of the key, or of its section if the file does not set it.
+  /// Records a problem with a key or a section.
   public mutating func refuse(_ path: [String], _ message: String) {
-    problems.append(
-      .init(file: file, line: lines.line(of: path), key: path.joined(separator: "."), message: message))
+    problems.append(.init(file: file, key: path.joined(separator: "."), message: message))
   }
 
-  /// The configuration, or all problems in the order of the file.
+  /// The configuration, or all problems.
   public func result() throws(ConfigurationError) -> Configuration {
-    guard problems.isEmpty else {
-      throw ConfigurationError(problems: problems.sorted { ($0.line ?? 0) < ($1.line ?? 0) })
-    }
+    guard problems.isEmpty else { throw ConfigurationError(problems: problems) }
     return configuration
   }
 

@@ -53,7 +53,10 @@ struct TOMLHazards {
     return max(open.count, dots) > Self.depthMax ? "nested more than \(Self.depthMax) levels deep" : nil
   }
 
-  private var isAtKey: Bool { rest.first.map { isBare($0) || "\"'".utf8.contains($0) } ?? false }
+  private var isAtKey: Bool {
+    guard let first = rest.first.map({ Character(Unicode.Scalar($0)) }), first.isASCII else { return false }
+    return first.isLetter || first.isNumber || "-_\"'".contains(first)
+  }
 
   private var isAtDate: Bool {
     rest.prefix(4).allSatisfy { (0x30...0x39).contains($0) } && rest.dropFirst(4).first == UInt8(ascii: "-")

@@ -15,36 +15,32 @@ public import Simulator
 import TOMLKit
 
 public enum TopologyFile {
-  /// Reads `path`. All problems are reported at once, with line and key.
+  /// Reads `path`. All problems are reported at once, each with its key.
   public static func load(from path: String) throws(ConfigurationError) -> Topology {
     try parse(try TOMLSource.read(path), file: path)
   }
 
   public static func parse(_ text: String, file: String) throws(ConfigurationError) -> Topology {
     let table = try TOMLSource.table(of: text, file: file)
-    var reader = TopologyReader(file: file, lines: SourceLines(text))
+    var reader = TopologyReader(file: file)
     reader.read(table)
-    if !reader.problems.isEmpty {
-      throw ConfigurationError(problems: reader.problems.sorted { ($0.line ?? 0) < ($1.line ?? 0) })
-    }
+    if !reader.problems.isEmpty { throw ConfigurationError(problems: reader.problems) }
     return reader.topology
   }
 }
 
 private struct TopologyReader {
   let file: String
-  let lines: SourceLines
   var topology = Topology()
   var problems: [ConfigurationError.Problem] = []
   private static let keys = ["jitter", "latency", "rate", "sync", "validators", "within"]
 
-  init(file: String, lines: SourceLines) {
+  init(file: String) {
     self.file = file
-    self.lines = lines
   }
 
   mutating func refuse(_ path: [String], _ message: String) {
-    problems.append(.init(file: file, line: lines.line(of: path), key: path.joined(separator: "."), message: message))
+    problems.append(.init(file: file, key: path.joined(separator: "."), message: message))
   }
 
   mutating func read(_ table: TOMLTable) {

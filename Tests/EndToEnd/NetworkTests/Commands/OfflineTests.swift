@@ -268,7 +268,7 @@ extension NetworkTests {
       #expect(said.code == 0 && said.output.contains(folder.path("m") + "/keys/identity.password"), said.summary)
     }
 
-    @Test func badConfigurationsAreRefusedWithFileLineAndKey() throws {
+    @Test func badConfigurationsAreRefusedWithFileAndKey() throws {
       defer { folder.remove() }
       let home = try makeHome()
       let good = try #require(FileManager.default.contents(atPath: home + "/novation.toml"))
@@ -277,11 +277,9 @@ extension NetworkTests {
         #expect(text.contains(from), "\(from)", sourceLocation: location)
         let changed = text.replacing(from, with: to, maxReplacements: 1)
         folder.write("n/bad.toml", changed)
-        let lines = changed.components(separatedBy: "\n")
-        let line = (lines.firstIndex { $0.hasPrefix(to.components(separatedBy: "\n").last ?? to) } ?? -9) + 1
         let result = run("start", "--config", home + "/bad.toml", "--check")
         #expect(result.code == 1, result.summary, sourceLocation: location)
-        for word in words + ["bad.toml:\(line)"] {
+        for word in words + ["bad.toml:"] {
           #expect(result.error.contains(word), "\(word) in \(result.summary)", sourceLocation: location)
         }
       }
@@ -293,8 +291,8 @@ extension NetworkTests {
       refusal("peers = []", "peers = [\"9@127.0.0.1:1\"]", "network.peers", "9@127.0.0.1:1", "validators 0 to 0")
       refusal("[consensus]", "[consesnus]", "consesnus", "unknown")
       refusal("heartbeat = \"1s\"", "heartbeat = \"1 fortnight\"", "consensus.heartbeat")
-      refusal("map_size = ", "map_size = = ", "bad.toml")
-      refusal("level = \"info\"", "level = \"info", "bad.toml")
+      refusal("map_size = ", "map_size = = ", "column")
+      refusal("level = \"info\"", "level = \"info", "column")
       folder.write("n/noise.toml", (0..<4000).map { UInt8(truncatingIfNeeded: $0 &* 131 &+ 7) })
       expectRefusal(run("start", "--config", home + "/noise.toml", "--check"), naming: "noise.toml")
       expectRefusal(run("start", "--config", home + "/absent.toml", "--check"), naming: "absent.toml")

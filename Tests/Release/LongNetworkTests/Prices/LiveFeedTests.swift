@@ -132,7 +132,7 @@ extension NetworkTests {
       let broken = venues.configuration(socket: "a.sock", more: "[chain]\ninterval = 5")
       let result = Program.run(["oracle", "feed", "--config", broken])
       #expect(
-        result.code == 1 && result.error.contains(".toml:15: chain.interval: expected a duration"), result.summary)
+        result.code == 1 && result.error.contains(".toml: chain.interval: expected a duration"), result.summary)
       let taken = venues.configuration(socket: "a.sock", metricsPort: venues.controlPort)
       let second = Program.run(["oracle", "feed", "--config", taken])
       #expect(second.code == 1 && second.error.contains("metrics.listen: cannot listen on"), second.summary)

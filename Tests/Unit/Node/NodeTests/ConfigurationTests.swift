@@ -91,73 +91,73 @@ import Testing
   }
 
   static let refusals: [(text: String, expected: String)] = [
-    ("[network]\nmax_peers = 0", "2: network.max_peers: expected an integer from 1 to 1024, found 0"),
+    ("[network]\nmax_peers = 0", "network.max_peers: expected an integer from 1 to 1024, found 0"),
     (
-      "[network]\n\n# comment\nmax_peers = 1025", "4: network.max_peers: expected an integer from 1 to 1024, found 1025"
+      "[network]\n\n# comment\nmax_peers = 1025", "network.max_peers: expected an integer from 1 to 1024, found 1025"
     ),
-    ("[network]\nmax_peers = \"9\"", "2: network.max_peers: expected an integer from 1 to 1024, found \"9\""),
+    ("[network]\nmax_peers = \"9\"", "network.max_peers: expected an integer from 1 to 1024, found \"9\""),
     (
       "[network]\nmax_peers = 1.5",
-      "2: network.max_peers: expected an integer from 1 to 1024, found a floating-point number"
+      "network.max_peers: expected an integer from 1 to 1024, found a floating-point number"
     ),
-    ("\n[node]\nrole = \"leader\"", "3: node.role: expected \"validator\" or \"observer\", found \"leader\""),
-    ("node.role = true", "1: node.role: expected \"validator\" or \"observer\", found true"),
+    ("\n[node]\nrole = \"leader\"", "node.role: expected \"validator\" or \"observer\", found \"leader\""),
+    ("node.role = true", "node.role: expected \"validator\" or \"observer\", found true"),
     (
-      "[ledger]\nmap_size = \"1MiB\"", "2: ledger.map_size: expected a size from \"16MiB\" to \"16TiB\", found \"1MiB\""
+      "[ledger]\nmap_size = \"1MiB\"", "ledger.map_size: expected a size from \"16MiB\" to \"16TiB\", found \"1MiB\""
     ),
     (
-      "[ledger]\nmap_size = \"64GB\"", "2: ledger.map_size: expected a size from \"16MiB\" to \"16TiB\", found \"64GB\""
+      "[ledger]\nmap_size = \"64GB\"", "ledger.map_size: expected a size from \"16MiB\" to \"16TiB\", found \"64GB\""
     ),
-    ("[ledger]\nmap_size = 64", "2: ledger.map_size: expected a size from \"16MiB\" to \"16TiB\", found 64"),
+    ("[ledger]\nmap_size = 64", "ledger.map_size: expected a size from \"16MiB\" to \"16TiB\", found 64"),
     (
       "[consensus]\nheartbeat = \"1\"",
-      "2: consensus.heartbeat: expected a duration from \"100ms\" to \"1m\", found \"1\""
+      "consensus.heartbeat: expected a duration from \"100ms\" to \"1m\", found \"1\""
     ),
     (
       "[limits]\nidle_timeout = \"1s\"",
-      "2: limits.idle_timeout: expected a duration from \"10s\" to \"1d\", found \"1s\""
+      "limits.idle_timeout: expected a duration from \"10s\" to \"1d\", found \"1s\""
     ),
-    ("[api]\nlisten = \"nowhere\"", "2: api.listen: expected \"host:port\", or \"\" for none, found \"nowhere\""),
-    ("[api]\nsocket = \"\"", "2: api.socket: expected a path of 1 to 4095 bytes, found \"\""),
+    ("[api]\nlisten = \"nowhere\"", "api.listen: expected \"host:port\", or \"\" for none, found \"nowhere\""),
+    ("[api]\nsocket = \"\"", "api.socket: expected a path of 1 to 4095 bytes, found \"\""),
     (
       "[api]\nsocket_mode = \"0999\"",
-      "2: api.socket_mode: expected four octal digits from \"0600\" to \"0777\", found \"0999\""
+      "api.socket_mode: expected four octal digits from \"0600\" to \"0777\", found \"0999\""
     ),
     (
       "[identity]\nkey = \"credential:../x\"",
-      "2: identity.key: expected a path or \"credential:NAME\", found \"credential:../x\""
+      "identity.key: expected a path or \"credential:NAME\", found \"credential:../x\""
     ),
     (
       "[network]\npeers = [\n  \"1@a:1\",\n  \"b:2\",\n]",
-      "2: network.peers: expected a list of at most 1024 \"INDEX@host:port\" or \"PUBLICKEY@host:port\", found \"b:2\""
+      "network.peers: expected a list of at most 1024 \"INDEX@host:port\" or \"PUBLICKEY@host:port\", found \"b:2\""
     ),
-    ("node = 3", "1: node: expected a section [node]"),
+    ("node = 3", "node: expected a section [node]"),
     (
-      "[log]\nlevel = \"info\"\nlevels = 3", "3: log.levels: unknown key; [log] accepts level, format"
+      "[log]\nlevel = \"info\"\nlevels = 3", "log.levels: unknown key; [log] accepts level, format"
     ),
     (
       "[node]\nhome = '''\n[network]\nmax_peers = 0\n'''\nrole = 1",
-      "6: node.role: expected \"validator\" or \"observer\", found 1"
+      "node.role: expected \"validator\" or \"observer\", found 1"
     ),
     (
-      "log = { level = \"info\", format = 1 }", "1: log.format: expected \"text\" or \"json\", found 1"
+      "log = { level = \"info\", format = 1 }", "log.format: expected \"text\" or \"json\", found 1"
     ),
     (
       "[consensus]\nminimum_block_interval = \"1s\"",
-      "2: consensus.minimum_block_interval: expected a duration from \"1ms\" to \"100ms\", or \"\" for none, found \"1s\""
+      "consensus.minimum_block_interval: expected a duration from \"1ms\" to \"100ms\", or \"\" for none, found \"1s\""
     ),
     (
       "[consensus]\nminimum_delay = \"2s\"\nmaximum_delay = \"1s\"",
-      "2: consensus.minimum_delay: expected at most maximum_delay (\"1s\"), found \"2s\""
+      "consensus.minimum_delay: expected at most maximum_delay (\"1s\"), found \"2s\""
     ),
     (
       "[limits]\npeer_message = \"64MiB\"\npeer_queue = \"1MiB\"",
-      "3: limits.peer_queue: expected at least peer_message (\"64MiB\"), found \"1MiB\""
+      "limits.peer_queue: expected at least peer_message (\"64MiB\"), found \"1MiB\""
     ),
   ]
 
-  @Test(arguments: refusals) func refusesWithFileLineKeyAndRange(text: String, expected: String) {
-    #expect(problems(text) == ["/etc/novation/novation.toml:\(expected)"])
+  @Test(arguments: refusals) func refusesWithFileKeyAndRange(text: String, expected: String) {
+    #expect(problems(text) == ["/etc/novation/novation.toml: \(expected)"])
   }
 
   @Test func aShortQueueShortensMessagesThatNobodyNamed() throws {
@@ -168,14 +168,14 @@ import Testing
   @Test func unknownSectionNamesTheKnown() {
     #expect(
       problems("[nod]\nhome = \"x\"") == [
-        "/etc/novation/novation.toml:1: nod: unknown section; expected one of "
+        "/etc/novation/novation.toml: nod: unknown section; expected one of "
           + "[node] [identity] [network] [api] [consensus] [ledger] [limits] [log] [trading]"
       ])
   }
 
-  @Test func allProblemsComeInTheOrderOfTheFile() {
+  @Test func allProblemsAreReported() {
     let found = problems("[network]\nmax_peers = 0\n[log]\nlevel = \"loud\"\n[api]\nunknown = 1")
-    #expect(found.map { $0.split(separator: ":")[1] } == ["2", "4", "6"])
+    #expect(found.map { $0.split(separator: ": ")[1] } == ["api.unknown", "log.level", "network.max_peers"])
   }
 
   @Test func syntaxErrorsHaveTheirLine() {
@@ -197,7 +197,7 @@ import Testing
   @Test func stringsAndCommentsMayHoldAnything() throws {
     let text = "\u{feff}[ 'node' ] # [} ü\nhome = \"\"\"/ü\\\"\"\"\n[} = 2026-01-05T\"\"\"\""
     #expect(try parse(text).node.home == "/ü\"\"\"\n[} = 2026-01-05T\"")
-    #expect(problems("a = ['''x'''']\nb = 1").last?.contains("toml:2: b") == true)
+    #expect(problems("a = ['''x'''']\nb = 1").last?.contains("toml: b") == true)
   }
 
   @Test func duplicateKeysAreRefused() {
@@ -210,7 +210,7 @@ import Testing
 
   @Test func socketPathHasTheSystemsLimit() {
     let path = "/" + String(repeating: "s", count: 107)
-    #expect(problems("[api]\nsocket = \"\(path)\"").first?.contains("toml:2: api.socket: expected at most 107") == true)
+    #expect(problems("[api]\nsocket = \"\(path)\"").first?.contains("toml: api.socket: expected at most 107") == true)
   }
 
   @Test func missingFileSaysItsPath() {

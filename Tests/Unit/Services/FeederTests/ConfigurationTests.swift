@@ -109,11 +109,11 @@ import Feeder
       """)
     #expect(
       found == [
-        #"/etc/o.toml:2: index.tolerance: expected a percentage from "0.05%" to "5%", found a floating-point number"#,
-        #"/etc/o.toml:3: index.underlyings: expected a list of symbols such as "BTC", found "doge""#,
-        #"/etc/o.toml:5: chain.interval: expected a duration from "2s" to "1m", found "1s""#,
-        "/etc/o.toml:6: chain.maxage: unknown key; [chain] accepts interval, max_age",
-        "/etc/o.toml:7: feeds: unknown section; expected one of [node] [venues] [index] [chain] [metrics] [log] [BTC] [ETH]",
+        #"/etc/o.toml: chain.interval: expected a duration from "2s" to "1m", found "1s""#,
+        "/etc/o.toml: chain.maxage: unknown key; [chain] accepts interval, max_age",
+        "/etc/o.toml: feeds: unknown section; expected one of [node] [venues] [index] [chain] [metrics] [log] [BTC] [ETH]",
+        #"/etc/o.toml: index.tolerance: expected a percentage from "0.05%" to "5%", found a floating-point number"#,
+        #"/etc/o.toml: index.underlyings: expected a list of symbols such as "BTC", found "doge""#,
       ])
   }
 
@@ -124,7 +124,8 @@ import Feeder
     #"index.underlyings = ["SOL"]"#, #"BTC.kraken = "XBT/USD""#, #"SOL.kraken = "SOLUSD""#,
     #"chain.max_age = "15s""#, #"metrics.listen = "7481""#, #"node.socket = "\#(String(repeating: "x", count: 200))""#,
   ]) func isRefused(_ line: String) {
-    let found = problems("\n" + line)
-    #expect(found.count == 1 && found[0].hasPrefix("/etc/o.toml:2: "), "\(found)")
+    let found = problems(line)
+    let section = line.prefix(while: \.isLetter)
+    #expect(found.count == 1 && found[0].hasPrefix("/etc/o.toml: \(section)"), "\(found)")
   }
 }

@@ -29,15 +29,15 @@ import Testing
 
   @Test(arguments: [
     ("[validators]\na = \"x\"\nb = \"y\"", "no latency between \"x\" and \"y\"; add it under [latency.x]"),
-    ("[validators]\na = 1", "2: validators.a: expected the name of a region"),
+    ("[validators]\na = 1", "t.toml: validators.a: expected the name of a region"),
     ("", "validators: expected a table of 1 to 31 validators"),
-    ("speed = 1\n[validators]\na = \"x\"", "1: speed: unknown key"),
-    ("jitter = \"fast\"\n[validators]\na = \"x\"", "1: jitter: expected a duration such as \"7ms\""),
-    ("rate = 0\n[validators]\na = \"x\"", "1: rate: expected 1 to 1000 transactions per second"),
-    ("[validators]\na = \"x\"\n[latency.x]\ny = \"1ms\"", "4: latency.x.y: no validator is in \"y\""),
+    ("speed = 1\n[validators]\na = \"x\"", "t.toml: speed: unknown key"),
+    ("jitter = \"fast\"\n[validators]\na = \"x\"", "t.toml: jitter: expected a duration such as \"7ms\""),
+    ("rate = 0\n[validators]\na = \"x\"", "t.toml: rate: expected 1 to 1000 transactions per second"),
+    ("[validators]\na = \"x\"\n[latency.x]\ny = \"1ms\"", "t.toml: latency.x.y: no validator is in \"y\""),
     (
       "[validators]\na = \"x\"\n[latency.x]\nx = \"1h\"",
-      "4: latency.x.x: expected a duration such as \"7ms\", at most \"10s\""
+      "t.toml: latency.x.x: expected a duration such as \"7ms\", at most \"10s\""
     ),
     ("[validators", "column"),
     ("[validators]\na = \"x\\u0000\"\n\0", "contains a NUL byte"),
