@@ -1,4 +1,7 @@
 // Tables for people: columns aligned, numbers at their decimal point, colour added after the widths are known.
+//
+// Layout and number formats are our own because Foundation's formatters, and the libraries that import Foundation, need
+// ICU. Its archive of 47 MB would go into the static executable.
 
 /// A table with a heading line. Cells are plain text.
 ///

@@ -1,4 +1,7 @@
 // Reading and writing JSON. docs/spec/operations/files.md lists what the reader accepts.
+//
+// The reader is our own because `JSONDecoder` accepts duplicate keys. A proof could then show one value to the verifier,
+// and another to the program that acts on it.
 
 import FoundationEssentials
 

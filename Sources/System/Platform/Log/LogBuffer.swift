@@ -1,4 +1,7 @@
 // A bounded queue of log lines and the thread that writes them, so that no other thread waits for the log's reader.
+//
+// swift-log's own handler writes on the thread that logs. A reader that stalls, such as a full pipe or a paused terminal,
+// would then stop a validator.
 
 import Dispatch
 import DequeModule

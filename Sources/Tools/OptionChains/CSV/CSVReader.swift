@@ -1,4 +1,6 @@
 // The CSV reader of the whole program (docs/spec/operations/files.md). It streams a file of any size in a few megabytes of memory.
+//
+// It is our own because the CSV libraries import full Foundation, which links 47 MB of ICU into the static executable.
 
 import Platform
 
