@@ -16,10 +16,10 @@ public enum SubmitFile: Sendable {
 
   /// `name` is for messages.
   public init(_ bytes: [UInt8], name: String) throws(CommandFailure) {
-    let text: [UInt8] = TextEncoding.utf8(startingWithASCII: bytes)
+    let text: [UInt8] = TextEncoding.utf8(bytes)
     // A transaction starts with its version, which no text does.
-    let isText: Bool =
-      !(1...8).contains(bytes.first ?? 0) && text.prefix(64).allSatisfy { $0 > 0x20 || Self.isSpace($0) }
+    let hasVersion = (1...8).contains(bytes.first ?? 0)
+    let isText = !hasVersion && text.prefix(64).allSatisfy { $0 > 0x20 || Self.isSpace($0) }
     if isText, text.contains(where: "{[\"".utf8.contains) {
       do {
         self = .actions(try JSONText.read(JSONValue.self, text))
@@ -32,7 +32,8 @@ public enum SubmitFile: Sendable {
     do {
       self = .signed(try WireReader.decode(Transaction.self, from: raw), bytes: raw)
     } catch {
-      throw CommandFailure(.failed, "\(name) is not a signed transaction: \(error)")
+      let hint = hasVersion || isText ? nil : "if it is JSON or hexadecimal, save it as UTF-8"
+      throw CommandFailure(.failed, "\(name) is not a signed transaction: \(error)", hint: hint)
     }
   }
 

@@ -87,9 +87,12 @@ public enum ObservationLine {
     let members: [String: JSONValue]
 
     init(_ bytes: [UInt8]) throws(ObservationRefusal) {
+      // Of a UTF-16 file only the first line has the byte order mark. Split at the byte 0x0a, the others begin with a
+      // zero and read as big-endian, whichever order the file has.
+      let mark: [UInt8] = bytes.first == 0 ? [0xfe, 0xff] : []
       let value: JSONValue
       do {
-        value = try JSONText.read(JSONValue.self, bytes)
+        value = try JSONText.read(JSONValue.self, mark + bytes)
       } catch {
         let place: String = error.position.map { "column \($0.column): " } ?? ""
         throw malformed("not a JSON object on one line: \(place)\(error.reason)")

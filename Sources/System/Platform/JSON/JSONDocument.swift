@@ -13,7 +13,7 @@ struct JSONDocument {
     guard bytes.count <= JSONLimits.bytes else {
       throw JSONFault("the document is longer than the limit of \(ByteSize.format(Int64(JSONLimits.bytes)))")
     }
-    text = TextEncoding.utf8(startingWithASCII: bytes)
+    text = TextEncoding.utf8(bytes)
     tokens = try JSONScanner.tokens(of: text)
     var keys: [Int] = []
     for index in tokens.indices where tokens[index].kind == .object {

@@ -25,7 +25,7 @@ struct JSONScanner {
   private(set) var offset: Int = 0
   private(set) var tokens: [JSONToken] = []
   /// Indices of the lists and objects that are not closed yet.
-  private(set) var open: [Int] = []
+  private var open: [Int] = []
   private var values: Int = 0
 
   /// `text` is UTF-8 of at most `UInt32.max` bytes.
@@ -50,10 +50,9 @@ struct JSONScanner {
     while let container = open.last {
       let isObject: Bool = tokens[container].kind == .object
       let closer: UInt8 = UInt8(ascii: isObject ? "}" : "]")
-      let previousEnd: Int = offset
       skipSpace()
       if next != closer, tokens.count > container + 1 {
-        guard next == UInt8(ascii: ",") else { throw unexpected(.separator(after: previousEnd)) }
+        guard next == UInt8(ascii: ",") else { throw unexpected(isObject ? "a comma or }" : "a comma or ]") }
         offset += 1
         skipSpace()
       }
@@ -67,7 +66,7 @@ struct JSONScanner {
       }
     }
     skipSpace()
-    guard offset == bytes.count else { throw unexpected(.end) }
+    guard offset == bytes.count else { throw unexpected("the end of the document") }
   }
 
   private mutating func skipSpace() {
@@ -75,10 +74,10 @@ struct JSONScanner {
   }
 
   private mutating func scanKey() throws(JSONFault) {
-    guard next == UInt8(ascii: "\"") else { throw unexpected(.key) }
+    guard next == UInt8(ascii: "\"") else { throw unexpected("a key in double quotes") }
     try scanString()
     skipSpace()
-    guard next == UInt8(ascii: ":") else { throw unexpected(.colon) }
+    guard next == UInt8(ascii: ":") else { throw unexpected("a colon") }
     offset += 1
   }
 
@@ -104,7 +103,7 @@ struct JSONScanner {
     case UInt8(ascii: "t"): try scanWord("true", as: .yes)
     case UInt8(ascii: "f"): try scanWord("false", as: .no)
     case UInt8(ascii: "n"): try scanWord("null", as: .null)
-    default: throw unexpected(.value)
+    default: throw unexpected("a JSON value")
     }
   }
 
@@ -114,7 +113,7 @@ struct JSONScanner {
   }
 
   private mutating func scanWord(_ word: String, as kind: JSONToken.Kind) throws(JSONFault) {
-    guard bytes[offset...].starts(with: word.utf8) else { throw unexpected(.value) }
+    guard bytes[offset...].starts(with: word.utf8) else { throw unexpected("a JSON value") }
     add(kind, upTo: offset + word.utf8.count)
   }
 

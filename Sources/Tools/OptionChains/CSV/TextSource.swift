@@ -30,13 +30,10 @@ enum TextSource {
     if start.starts(with: [0xff, 0xfe]) || start.starts(with: [0xfe, 0xff]) {
       return UTF16Source(PrefixedSource(start[2...], source), isLittleEndian: start[0] == 0xff)
     }
-    let text: PrefixedSource = PrefixedSource(start[...], source)
-    // Without a mark, UTF-16 shows as a zero in every second byte.
-    switch start.prefix(4).map({ $0 == 0 }) {
-    case [false, true, false, true]: return UTF16Source(text, isLittleEndian: true)
-    case [true, false, true, false]: return UTF16Source(text, isLittleEndian: false)
-    default: return text
+    guard !start.prefix(2).contains(0) else {
+      throw CSVError("\(path) is not UTF-8 text, and has no byte order mark; save it as UTF-8", kind: .notCSV)
     }
+    return PrefixedSource(start[...], source)
   }
 
   /// Windows-1252 differs from Latin-1 in 0x80 to 0x9f only.
@@ -46,7 +43,8 @@ enum TextSource {
     0x178,
   ]
 
-  /// Bytes that are not valid UTF-8 are read as Windows-1252.
+  /// Bytes that are not valid UTF-8 are read as Windows-1252, in which Excel saves plain CSV in western Europe and the
+  /// Americas. Only full Foundation decodes it.
   static func decode(_ bytes: some Collection<UInt8>) -> String {
     if let text: String = String(validating: bytes, as: UTF8.self) { return text }
     let units: [UInt16] = bytes.map { (0x80...0x9f).contains($0) ? windows1252[Int($0) - 0x80] : UInt16($0) }

@@ -48,7 +48,7 @@ extension NetworkTests {
     @Test(arguments: [
       ("/v1/transactions", #"{"transaction":"01","transaction":"02"}"#, "duplicate key \"transaction\""),
       ("/v1/transactions", String(repeating: "[", count: 100_000), "limit of 64 levels"),
-      ("/v1/margin/what-if", "{\n'cash': 1}", "line 2, column 1: use double quotes"),
+      ("/v1/margin/what-if", "{\n'cash': 1}", "line 2, column 1: expected a key in double quotes"),
       ("/v1/margin/what-if", "{}", "account is missing"),
       ("/v1/test/observations", #"{"prices": [], "prices": []}"#, "duplicate key \"prices\""),
     ]) func badBodiesAreExplained(path: String, body: String, message: String) {
@@ -97,9 +97,9 @@ extension NetworkTests {
         #expect(order["price"].text == "1250.000000" && order["quantity"].text == "0.500", placed.summary)
       }
       #expect(submit("submit-duplicate-key.json").error.contains("line 10, column 7: duplicate key \"price\""))
-      #expect(submit("submit-comment.json").error.contains("line 1, column 1: JSON does not allow comments"))
+      #expect(submit("submit-comment.json").error.contains("line 1, column 1: expected a JSON value"))
       let genesis = devnet.run(["genesis", "check", path("genesis-missing-comma.json")])
-      #expect(genesis.error.contains("line 14, column 3: missing comma"), genesis.summary)
+      #expect(genesis.error.contains("line 14, column 3: expected a comma"), genesis.summary)
 
       // The index moves, so the three answers must come from one price.
       var answers: [JSON] = []

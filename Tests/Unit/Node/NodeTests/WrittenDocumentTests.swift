@@ -56,9 +56,9 @@ private func quote(_ line: String) throws(ObservationRefusal) -> TimedQuote {
   @Test func brokenJSONIsNotTakenForATransaction() {
     let good = order(#""quantity": 1, "price": 2"#)
     for (text, message) in [
-      ("# mine\n" + good, "f: line 1, column 1: JSON does not allow comments"),
+      ("# mine\n" + good, "f: line 1, column 1: expected a JSON value, found \"#\""),
       ("orders = " + good, "f: line 1, column 1: expected a JSON value"),
-      (String(good.dropFirst()), "f: line 1, column 10: unexpected \":\" after the end of the document"),
+      (String(good.dropFirst()), "f: line 1, column 10: expected the end of the document, found \":\""),
       (order(#""quantity": 1, "price": 2, "price": 3"#), "duplicate key \"price\""),
       ("buy low", "neither hexadecimal nor JSON"), ("01a", "odd number"), ("\n", "it is empty"),
     ] {
@@ -121,7 +121,7 @@ private func quote(_ line: String) throws(ObservationRefusal) -> TimedQuote {
   }
 
   @Test(arguments: [
-    (#""price": 1, "price": 2"#, "column 46: duplicate key \"price\""), (#""price": NaN"#, "is not a JSON number"),
+    (#""price": 1, "price": 2"#, "column 46: duplicate key \"price\""), (#""price": NaN"#, "expected a JSON value"),
     (#""price": "3,100""#, "is ambiguous"), (#""price": 4e-7"#, "is not positive"),
     (#""price": 1, "Expiry": "2026-06-26""#, "did you mean expiry?"),
     (#""price": 1, "volatilites": [1]"#, "did you mean volatilities?"),
@@ -186,7 +186,7 @@ private func quote(_ line: String) throws(ObservationRefusal) -> TimedQuote {
 
   @Test(arguments: [
     ("\"clockRate\"", "\"clockrate\"", "line 1, column 70: clockrate: unknown key; did you mean clockRate?"),
-    ("[\"ETH\"],", "[\"ETH\"]", "line 2, column 2: missing comma after the value that ends on line 1"),
+    ("[\"ETH\"],", "[\"ETH\"]", "line 2, column 2: expected a comma or }"),
     ("\"0.05\"", "0.0000001", "tick: \"0.0000001\" has more than 6 decimals"),
     ("\"9007199254.740993\"", "\"2,500\"", "is ambiguous"),
   ]) func mistakesAreNamed(old: String, new: String, message: String) {

@@ -54,36 +54,33 @@ private func fault<Value: Decodable>(_ bytes: [UInt8], as type: Value.Type = JSO
 
 @Suite struct JSONSyntaxTests {
   @Test(arguments: [
-    ("{\n  \"a\": 1\n  \"b\": 2\n}", "line 3, column 3: missing comma after the value that ends on line 2"),
-    ("[\r\n1\r\n2]", "line 3, column 1: missing comma after the value that ends on line 2"),
-    ("[\r{}\r{}]", "line 3, column 1: missing comma after the value that ends on line 2"),
-    ("// note\n{}", "line 1, column 1: JSON does not allow comments"),
-    ("{\"é\": 1 /* x */}", "line 1, column 9: JSON does not allow comments"),
-    ("{'a': 1}", "line 1, column 2: use double quotes (\"), not single quotes"),
-    ("{\"a\": “x”}", "line 1, column 7: use straight double quotes (\"), not curly quotes"),
-    ("[\u{a0}1]", "line 1, column 2: remove the invisible character U+00A0"),
-    ("[−1]", "line 1, column 2: use a plain minus sign (-), not U+2212"),
-    ("{a: 1}", "line 1, column 2: expected a key in double quotes, found \"a\""),
-    ("{\"a\" = 1}", "line 1, column 6: expected a colon after the key, found \"=\""),
-    ("{\"a\": buy}", "line 1, column 7: expected a JSON value, found \"buy\"; text needs double quotes"),
-    ("{\"a\": }", "line 1, column 7: missing value before \"}\""),
-    ("{\"a\": 1,,}", "line 1, column 9: extra comma"),
-    ("[,]", "line 1, column 2: missing value before \",\""),
-    ("{\"a\": 2,500}", "line 1, column 9: a number must not contain a comma; write it like 2500.75"),
-    ("[True]", "line 1, column 2: write true, false or null, not \"True\""),
-    ("[NaN]", "line 1, column 2: \"NaN\" is not a JSON number; write it like 0.5, -12 or 1e6"),
-    ("[.5]", "line 1, column 2: \".5\" is not a JSON number; write it like 0.5, -12 or 1e6"),
-    ("[5.]", "line 1, column 2: \"5.\" is not a JSON number; write it like 0.5, -12 or 1e6"),
-    ("[65%]", "line 1, column 4: unexpected \"%\" in a number; text needs double quotes"),
-    ("[007]", "line 1, column 2: a number must not have a leading zero; put a date or a code in double quotes"),
-    ("[\"a\n\"]", "line 1, column 2: this string has no closing quote on its line"),
+    ("{\n  \"a\": 1\n  b: 2\n}", "line 3, column 3: expected a comma or }, found \"b\""),
+    ("[\r\n1\r\n2]", "line 3, column 1: expected a comma or ], found \"2\""),
+    ("[\r{}\r{}]", "line 3, column 1: expected a comma or ], found \"{\""),
+    ("// note\n{}", "line 1, column 1: expected a JSON value, found \"/\""),
+    ("{\"é\": 1 /* x */}", "line 1, column 9: expected a comma or }, found \"/\""),
+    ("{'a': 1}", "line 1, column 2: expected a key in double quotes, found \"'\""),
+    ("{\"a\": “x”}", "line 1, column 7: expected a JSON value, found U+201C"),
+    ("[\u{a0}1]", "line 1, column 2: expected a JSON value, found U+00A0"),
+    ("[\u{1b}]", "line 1, column 2: expected a JSON value, found U+001B"),
+    ("{\"a\" = 1}", "line 1, column 6: expected a colon, found \"=\""),
+    ("{\"a\": }", "line 1, column 7: expected a JSON value, found \"}\""),
+    ("{\"a\": 1,,}", "line 1, column 9: expected a key in double quotes, found \",\""),
+    ("[,]", "line 1, column 2: expected a JSON value, found \",\""),
+    ("{\"a\": 2,500}", "line 1, column 9: expected a key in double quotes, found \"5\""),
+    ("[True]", "line 1, column 2: expected a JSON value, found \"T\""),
+    ("[NaN]", "line 1, column 2: expected a JSON value, found \"N\""),
+    ("[.5]", "line 1, column 2: expected a JSON value, found \".\""),
+    ("[5.]", "line 1, column 2: this number lacks a digit"),
+    ("[65%]", "line 1, column 4: expected a comma or ], found \"%\""),
+    ("[007]", "line 1, column 2: a number must not have a leading zero"),
+    ("[\"a\n\"]", "line 1, column 4: this string has no closing quote on its line"),
     ("[\"a\tb\"]", "line 1, column 4: the control character U+0009 must be escaped"),
-    (#"["C:\data"]"#, #"line 1, column 5: invalid escape; write a backslash as \\"#),
-    (#"["\ud800"]"#, #"line 1, column 3: \u needs four hexadecimal digits, and a surrogate needs its pair"#),
-    ("{\"a\":\n[1}", "line 2, column 3: \"}\" does not close the list that begins on line 2"),
-    ("{\"a\": 1\n", "line 2, column 1: the document ends before the object that begins on line 1 is closed"),
-    ("{}\n{}", "line 2, column 1: a second document begins here; only one is allowed"),
-    ("```json\n{}\n```", "line 1, column 1: remove the Markdown code fence"),
+    (#"["C:\data"]"#, "line 1, column 5: invalid escape"),
+    (#"["\ud800"]"#, "line 1, column 3: invalid escape"),
+    ("{\"a\":\n[1}", "line 2, column 3: expected a comma or ], found \"}\""),
+    ("{\"a\": 1\n", "line 2, column 1: expected a comma or }, but the document ends"),
+    ("{}\n{}", "line 2, column 1: expected the end of the document, found \"{\""),
     (" \n", "the document is empty"),
   ]) func errorsGivePositionAndCause(text: String, message: String) {
     #expect(fault(text) == message)
@@ -111,22 +108,24 @@ private func fault<Value: Decodable>(_ bytes: [UInt8], as type: Value.Type = JSO
     #expect(try read("{\"a\": [1, 2, ], }") == ["a": [1, 2]])
   }
 
-  @Test(arguments: [false, true], [false, true]) func everyUnicodeEncodingIsRead(isBigEndian: Bool, hasMark: Bool)
-    throws
-  {
-    let text = (hasMark ? "\u{feff}" : "") + "{\"a\": \"é😀\"}\r\n"
+  @Test(arguments: [false, true]) func onlyAByteOrderMarkSelectsUTF16(isBigEndian: Bool) throws {
+    let text = "{\"a\": \"é😀\"}\r\n"
+    let marked = "\u{feff}" + text
     func bytes<Unit: FixedWidthInteger>(_ units: [Unit]) -> [UInt8] {
       units.flatMap { withUnsafeBytes(of: isBigEndian ? $0.bigEndian : $0.littleEndian) { Array($0) } }
     }
-    for encoded in [Array(text.utf8), bytes(Array(text.utf16)), bytes(text.unicodeScalars.map(\.value))] {
+    for encoded in [Array(text.utf8), Array(marked.utf8), bytes(Array(marked.utf16))] {
       #expect(try JSONText.read(JSONValue.self, encoded) == ["a": "é😀"])
+    }
+    for encoded in [bytes(Array(text.utf16)), bytes(marked.unicodeScalars.map(\.value))] {
+      #expect(fault(encoded).hasSuffix("not UTF-8 text; save the file as UTF-8"))
     }
   }
 
   @Test func otherEncodingsAreRefused() {
-    #expect(fault([0x5b, 0x22, 0xe9, 0x22, 0x5d]) == "line 1, column 3: invalid UTF-8; save the file as UTF-8")
-    #expect(fault([0x22, 0xed, 0xa0, 0x80, 0x22]).contains("invalid UTF-8"))
-    #expect(fault([UInt8](repeating: 0, count: 4096)) == "line 1, column 1: unexpected control character U+0000")
+    #expect(fault([0x5b, 0x22, 0xe9, 0x22, 0x5d]) == "line 1, column 3: not UTF-8 text; save the file as UTF-8")
+    #expect(fault([0x22, 0xed, 0xa0, 0x80, 0x22]).contains("not UTF-8 text"))
+    #expect(fault([UInt8](repeating: 0, count: 4096)).hasPrefix("line 1, column 1: not UTF-8 text"))
   }
 
   @Test func limitsAreExact() {

@@ -66,12 +66,11 @@ import Testing
   @Test func readsUTF16AndWindows1252() throws {
     // Long enough for a surrogate pair to cross a chunk of the converter.
     let long = "1" + String(repeating: "😀", count: 40_000)
-    for mark in ["\u{feff}", ""] {
-      let units = Array("\(mark)a\tb\r\n\(long)\té\r\n".utf16)
-      for shifts: [UInt16] in [[0, 8], [8, 0]] {
-        let bytes = units.flatMap { unit in shifts.map { UInt8(truncatingIfNeeded: unit >> $0) } }
-        #expect(try rows(bytes) == ["2:\(long)|é"])
-      }
+    let units = Array("\u{feff}a\tb\r\n\(long)\té\r\n".utf16)
+    for shifts: [UInt16] in [[0, 8], [8, 0]] {
+      let bytes = units.flatMap { unit in shifts.map { UInt8(truncatingIfNeeded: unit >> $0) } }
+      #expect(try rows(bytes) == ["2:\(long)|é"])
+      #expect(refusal { try rows(Array(bytes.dropFirst(2))) }.hasSuffix("no byte order mark; save it as UTF-8"))
     }
     #expect(try rows(Array("a;b\n1;".utf8) + [0xe9, 0x80]) == ["2:1|é€"])
   }
