@@ -155,28 +155,12 @@ def metrics(*folders: Path) -> Iterator[Row]:
         yield {"Metric": f"`{name}`", "Type": kind.lower(), "Meaning": meaning}
 
 
-def alerts(path: Path) -> Iterator[Row]:
-    for rule in read(path).split("- alert: ")[1:]:
-        name = rule.split()[0]
-        summary = find(r"summary: .(.*).", rule, f"the summary of {name}")[1]
-        condition = find(r"expr: \|?(.*(?:\n {10}.*)*)", rule, f"the expression of {name}")[1]
-        wait = re.search(r"\n +for: (\w+)", rule)
-        yield {
-            "Alert": f"`{name}`",
-            "Severity": find(r"severity: (\w+)", rule, f"the severity of {name}")[1],
-            "Summary": re.sub(r"\{\{ \$(?:labels\.)?(\w+).*?\}\}", r"*\1*", summary),
-            "Condition": f"`{condition.strip()}`",
-            "For": wait[1] if wait else "0",
-        }
-
-
 KINDS: list[Callable[..., Iterator[Row]]] = [
     rejections,
     actions,
     network_parameters,
     market_parameters,
     metrics,
-    alerts,
 ]
 
 
