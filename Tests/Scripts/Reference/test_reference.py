@@ -53,6 +53,7 @@ class ReferenceTests(unittest.TestCase):
                 self.assertIn("novel", self.refusal(self.source, old, old + new))
 
     def test_prose_inside_a_block_is_not_overwritten(self) -> None:
+        self.prepare("rejections", f"{MODEL}/Rejection.swift")
         self.assertIn("<!-- end -->", self.refusal(self.page, "<!-- end", "A remark.\n<!-- end"))
 
     def test_every_governed_parameter_is_found(self) -> None:
