@@ -76,7 +76,7 @@ package struct RejectionFigures {
       guard name == RejectionCode.insufficientMargin.name else { return sentence }
       let answer: JSONValue? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
       let addOn: String? = await outageAddOn(beside: margin, whatIf: answer)
-      let raises = await MeasuresInForce(asking: api).having("kind", "margin").sentences
+      let raises = await MeasuresInForce(asking: api).marginRaises.sentences
       let requirement = Self.requirement(receipt["figures"], whatIf: answer)
       return [requirement, sentence, addOn, withdrawable(margin), Self.joined(raises)].compactMap(\.self)
         .joined(separator: " ")

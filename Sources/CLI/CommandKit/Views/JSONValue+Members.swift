@@ -16,6 +16,11 @@ extension JSONValue {
     }
   }
 
+  /// This object with the members of `document`, in place of any of the same name.
+  package func merging(_ document: some Encodable) -> JSONValue {
+    .object((object ?? [:]).merging(Self.members(of: document)) { $1 })
+  }
+
   /// The named members and the given ones.
   package func keeping(_ names: [String], with others: [String: JSONValue] = [:]) -> JSONValue {
     var members = others

@@ -1,5 +1,6 @@
 // A node's sentences about underlyings that cannot be traded, as the first lines of a screen.
 
+package import APIModel
 package import Client
 package import Platform
 
@@ -9,18 +10,18 @@ package struct MarketWarnings {
   package init(_ sentences: [String]) { self.sentences = sentences }
 
   /// About one underlying, or about all.
-  package init(status: JSONValue?, underlying: String? = nil) {
+  package init(status: StatusDocument?, underlying: String? = nil) {
     guard let underlying else {
-      sentences = status?["marketWarnings"]?.array?.compactMap(\.string) ?? []
+      sentences = status?.marketWarnings ?? []
       return
     }
-    let entry = status?["underlyings"]?.array?.first { $0.text("name") == underlying }
-    sentences = entry?["warning"]?.string.map { [$0] } ?? []
+    sentences = status?.underlyings.first { $0.name == underlying }?.warning.map { [$0] } ?? []
   }
 
   /// For a command that asks about something else, and must not fail for want of these.
   package init(asking api: NodeAPI, underlying: String? = nil) async {
-    self.init(status: try? await api.read(RequestPath("status"), timeout: .seconds(2)), underlying: underlying)
+    let status = try? await api.read(StatusDocument.self, at: RequestPath("status"), timeout: .seconds(2))
+    self.init(status: status, underlying: underlying)
   }
 
   /// Wrapped already, so that a screen can count its lines.

@@ -1,29 +1,24 @@
 // The measures that a node's status lists.
 
+package import APIModel
 package import Client
 package import Platform
 
 package struct MeasuresInForce {
-  /// Each is a `MeasureDocument`.
-  package private(set) var documents: [JSONValue]
+  package private(set) var documents: [MeasureDocument]
 
-  package init(status: JSONValue?) {
-    documents = (status?["underlyings"]?.array ?? []).flatMap { $0["measures"]?.array ?? [] }
-  }
+  package init(status: StatusDocument?) { documents = status?.underlyings.flatMap(\.measures) ?? [] }
 
   /// For a command that asks about something else, and must not fail for want of these.
   package init(asking api: NodeAPI) async {
-    self.init(status: try? await api.read(RequestPath("status"), timeout: .seconds(2)))
+    self.init(status: try? await api.read(StatusDocument.self, at: RequestPath("status"), timeout: .seconds(2)))
   }
 
-  package var sentences: [String] { documents.map { printable($0.text("summary")) } }
+  package var sentences: [String] { documents.map { printable($0.summary) } }
 
-  /// Those with this value; all for nil.
-  package func having(_ key: String, _ value: String?) -> MeasuresInForce {
-    filter { value == nil || $0.text(key) == value }
-  }
+  package var marginRaises: MeasuresInForce { filter { !$0.restrictsTrading } }
 
-  package func filter(_ isIncluded: (JSONValue) -> Bool) -> MeasuresInForce {
+  package func filter(_ isIncluded: (MeasureDocument) -> Bool) -> MeasuresInForce {
     var result = self
     result.documents = documents.filter(isIncluded)
     return result

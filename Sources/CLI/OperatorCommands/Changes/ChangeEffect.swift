@@ -1,17 +1,17 @@
 // Judges a change that has left no record of its end by whether the state has what it asked for.
 
-import CommandKit
 import Governance
 import Platform
 import Primitives
+import Server
 
 struct ChangeEffect {
   private let change: ValidatorChange
 
   init(of change: ValidatorChange) { self.change = change }
 
-  /// - Parameter parameters: `/v1/parameters`, from after the change has ended.
-  func verdict(_ roster: Roster, parameters: JSONValue) -> ChangeEnding.Verdict {
+  /// - Parameter parameters: From after the change has ended. A change of the validators needs none.
+  func verdict(_ roster: Roster, parameters: ParametersDocument?) -> ChangeEnding.Verdict {
     switch isPresent(in: roster, parameters: parameters) {
     case true?: .init(state: .inForce)
     case false?: .init(state: .dropped, explanation: possibleCauses)
@@ -19,7 +19,7 @@ struct ChangeEffect {
     }
   }
 
-  private func isPresent(in roster: Roster, parameters: JSONValue) -> Bool? {
+  private func isPresent(in roster: Roster, parameters: ParametersDocument?) -> Bool? {
     func seated(_ key: PublicKey) -> Validator? { roster.validators.first { $0.key == key } }
     switch change {
     case .add(let new), .replace(_, let new): return seated(new.key) != nil
@@ -28,10 +28,9 @@ struct ChangeEffect {
     case .address(let key, let host, let port): return seated(key)?.address == SocketAddressText(host: host, port: port)
     case .data(let key, let data): return seated(key)?.data == data
     case .operatorKey(let key, let identity): return roster.member(identity).map { $0.operatorKey == key }
-    case .upgrade(let upgrade): return parameters["protocolVersion"]?.integer.map { $0 >= upgrade.version }
+    case .upgrade(let upgrade): return parameters.map { $0.protocolVersion >= upgrade.version }
     case .parameter(let new):
-      let entry = parameters["parameters"]?.array?.first { $0.text("name") == new.parameter.name }
-      return entry?["value"]?.integer.map { $0 == new.value }
+      return parameters?.parameters.first { $0.name == new.parameter.name }.map { $0.value == new.value }
     case .market, .attestationKey: return nil
     }
   }

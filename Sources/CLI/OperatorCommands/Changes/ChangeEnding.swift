@@ -1,11 +1,12 @@
 // How the wait for a change ends, as a sentence, a JSON document and an exit code.
 
+import APIModel
 import Governance
 import Platform
 import Primitives
 
 struct ChangeEnding {
-  enum State: String { case inForce, dropped, unknown }
+  enum State: String, Encodable { case inForce, dropped, unknown }
 
   /// What the node says of a change that is no longer pending.
   struct Verdict {
@@ -18,18 +19,25 @@ struct ChangeEnding {
     var height: Height?
   }
 
+  /// The member `outcome` of what `--json` prints.
+  struct Document: Encodable {
+    @Nullable var id: ChangeID?
+    @Nullable var summary: String?
+    let state: State
+    @Nullable var reason: String?
+    @Nullable var explanation: String?
+    @Nullable var height: Height?
+  }
+
   /// Nil for a change that was over before its number could be read.
   let id: ChangeID?
   let summary: String?
   let verdict: Verdict
 
-  var document: JSONValue {
-    func text(_ value: String?) -> JSONValue { value.map { .string($0) } ?? .null }
-    func number(_ value: UInt64?) -> JSONValue { value.map { .integer(Int64(clamping: $0)) } ?? .null }
-    return [
-      "id": number(id), "summary": text(summary), "state": .string(verdict.state.rawValue),
-      "reason": text(verdict.reason), "explanation": text(verdict.explanation), "height": number(verdict.height),
-    ]
+  var document: Document {
+    Document(
+      id: id, summary: summary, state: verdict.state, reason: verdict.reason, explanation: verdict.explanation,
+      height: verdict.height)
   }
 
   /// Says that the change is in force, or throws the failure that gives the exit code.

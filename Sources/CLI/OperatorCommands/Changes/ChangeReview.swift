@@ -4,11 +4,13 @@
 // checks. It refuses a value that cannot work or looks mistyped, and warns of a consequence that a sound change can have too.
 // `--no-strict` skips them all.
 
+import APIModel
 import Client
 import CommandKit
 import Governance
 import Platform
 import Primitives
+import Server
 import Sodium
 
 /// What speaks against a change, in phrases without a capital or a full stop.
@@ -40,7 +42,7 @@ struct ChangeReview {
   let timeout: Duration
 
   /// - Parameter values: The old and new values, as the node describes the change.
-  func objections(to change: ValidatorChange, values: [JSONValue], isProposal: Bool) async throws -> Objections {
+  func objections(to change: ValidatorChange, values: [ChangedValue], isProposal: Bool) async throws -> Objections {
     let set = SetReview(roster)
     switch change {
     case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data:
@@ -63,7 +65,7 @@ struct ChangeReview {
   }
 
   private func terms() async throws -> TermsReview {
-    TermsReview(try await api.read(RequestPath("parameters"), timeout: timeout)["market"] ?? .null)
+    TermsReview(try await api.read(ParametersDocument.self, at: RequestPath("parameters"), timeout: timeout).market)
   }
 
   /// The mean time between the latest blocks.
@@ -75,7 +77,7 @@ struct ChangeReview {
   }
 
   private func time(of height: Height) async -> Timestamp? {
-    let block = try? await api.read(RequestPath("blocks", String(height)), timeout: timeout)
-    return block.flatMap { ISO8601.parse($0.text("timestamp")) }
+    let block = try? await api.read(BlockDocument.self, at: RequestPath("blocks", String(height)), timeout: timeout)
+    return block.flatMap { ISO8601.parse($0.timestamp) }
   }
 }

@@ -1,11 +1,13 @@
 // One proposal, approval or withdrawal: what the node and the review say of it, its signature, and what follows.
 
+import APIModel
 import Clearing
 import Client
 import CommandKit
 import Governance
 import Platform
 import Primitives
+import Server
 import Wire
 
 /// Why a step of a change would be refused as things stand.
@@ -48,12 +50,12 @@ struct ChangeStep {
   /// Whether this is the approval that completes the quorum.
   private(set) var isDeciding: Bool = false
   private var warnings: [String] = []
-  /// A `ChangeForecastDocument`. Nil for a withdrawal.
-  private var described: JSONValue?
-  /// A `SafetyVerdict` (GUARD-2). Nil for a change that moves no seat.
-  private var safety: JSONValue?
+  /// Nil for a withdrawal.
+  private var described: ChangeForecastDocument?
+  /// GUARD-2. Nil for a change that moves no seat.
+  private var safety: SafetyVerdict?
   /// The pending changes that ask for the same as this proposal, the one to prefer first.
-  private var equalChanges: [(id: ChangeID, isOwn: Bool)] = []
+  private var equalChanges: [RefusalDocument.EqualChange] = []
   /// Whether the obstacles of the safety check are only warnings.
   var acceptsRisk: Bool = false
 
@@ -62,13 +64,13 @@ struct ChangeStep {
 
   /// What would end the step. A missing new node comes last, because that alone may be only a warning.
   var firstRefusal: StepRefusal? {
-    let obstacles = acceptsRisk ? [] : safety?.reasons("obstacles") ?? []
+    let obstacles = acceptsRisk ? [] : safety?.obstacles.reasons ?? []
     guard refusal?.isAboutNode != false, !obstacles.isEmpty else { return refusal }
     return StepRefusal(code: StepRefusal.unsafeCode, message: obstacles.joined(separator: "; and "))
   }
 
   private var allWarnings: [String] {
-    warnings + (acceptsRisk ? safety?.reasons("obstacles") ?? [] : []) + (safety?.reasons("warnings") ?? [])
+    warnings + (acceptsRisk ? safety?.obstacles.reasons ?? [] : []) + (safety?.warnings.reasons ?? [])
   }
 
   // MARK: Preparing
@@ -94,7 +96,7 @@ struct ChangeStep {
     let roster = Roster(document)
     let change = await signing.submit.socket.api.pendingChange(id, atLeast: roster.height, timeout: signing.duration)
     var step = ChangeStep(action: .approveChange(id), signing: signing, change: change)
-    let approvals = document["changes"]?.array?.first { $0.text("id") == String(id) }?["approvals"]?.array ?? []
+    let approvals = document.changes.first { $0.id == id }?.approvals ?? []
     step.isDeciding = approvals.count + 1 >= roster.quorum
     try await step.askNode(withImpact: withImpact)
     try await step.review(in: roster)
@@ -123,21 +125,19 @@ struct ChangeStep {
     let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
     let path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes))
       .with("signer", signer.hex).with("impact", withImpact ? "true" : nil)
-    let answer = try await signing.submit.socket.api.read(path, timeout: signing.duration)
-    let sentence = printable(answer.text("message"))
+    let answer = try await signing.submit.socket.api.read(RefusalDocument.self, at: path, timeout: signing.duration)
+    let sentence = printable(answer.message ?? "")
     let message = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
-    refusal = answer["code"]?.string.map { StepRefusal(code: $0, message: message) }
-    described = answer["change"]
-    safety = answer["safety"]
-    equalChanges = (answer["equalChanges"]?.array ?? []).compactMap { entry in
-      ChangeID(entry.text("id")).map { ($0, entry["isOwn"]?.bool == true) }
-    }
+    refusal = answer.code.map { StepRefusal(code: $0, message: message) }
+    described = answer.change
+    safety = answer.safety
+    equalChanges = answer.equalChanges ?? []
   }
 
   private mutating func review(in roster: Roster) async throws {
     guard signing.submit.isStrict, let change, refusal?.isAboutNode != false else { return }
     let objections = try await ChangeReview(roster: roster, api: signing.submit.socket.api, timeout: signing.duration)
-      .objections(to: change, values: described?["values"]?.array ?? [], isProposal: approved == nil)
+      .objections(to: change, values: described?.values ?? [], isProposal: approved == nil)
     warnings = objections.warnings
     if let reason = objections.refusals.first { refusal = StepRefusal(code: nil, message: reason) }
   }
@@ -173,12 +173,23 @@ struct ChangeStep {
 
   // MARK: Showing
 
-  /// As `--dry-run --json` prints it.
-  var members: [String: JSONValue] {
-    [
-      "refusal": firstRefusal.map { .string($0.message) } ?? .null, "change": described ?? .null,
-      "warnings": .array(allWarnings.map { .string($0) }), "safety": safety ?? .null,
-    ]
+  /// What `--dry-run --json` prints.
+  struct Rehearsal: Encodable {
+    @Nullable var refusal: String?
+    @Nullable var change: ChangeForecastDocument?
+    let warnings: [String]
+    @Nullable var safety: SafetyVerdict?
+  }
+
+  /// What `--json` adds to the receipt of a vote.
+  private struct VoteReport: Encodable {
+    @Nullable var changeId: ChangeID?
+    let outcome: ChangeEnding.Document?
+    let change: ChangeForecastDocument?
+  }
+
+  var rehearsal: Rehearsal {
+    Rehearsal(refusal: firstRefusal?.message, change: described, warnings: allWarnings, safety: safety)
   }
 
   /// Says what would be signed, and what speaks against it. With `--json`, a person at the terminal still sees both.
@@ -192,7 +203,7 @@ struct ChangeStep {
 
   /// The output of `--dry-run` for a step that leaves the validators as they are. It fails if the step would.
   func rehearse() throws {
-    if signing.submit.json.json { Terminal.output.line(JSONText.render(JSONValue.object(members))) }
+    if signing.submit.json.json { Terminal.output.line(JSONText.render(rehearsal)) }
     show()
     if let refusal = firstRefusal { try Self.check(refusal) }
     signing.next("Nothing was sent.")
@@ -209,7 +220,9 @@ struct ChangeStep {
   /// Sends a step that leaves no pending change, unless it would be refused.
   func send() async throws {
     let sender = try await open()
-    try await signing.submit.report(sender.submit([action])) { _ in described.map { ["change": $0] } ?? [:] }
+    try await signing.submit.report(sender.submit([action])) { _ in
+      described.map { JSONValue.members(of: ["change": $0]) } ?? [:]
+    }
   }
 
   /// Sends a proposal or an approval, and then follows the change or says what it needs next.
@@ -227,7 +240,7 @@ struct ChangeStep {
     let pending = try await report(submission, of: approved ?? merged?.first, wait: wait) {
       if let merged { explain(merged) }
       guard let approved else { return }
-      signing.next("You approved change \(approved)\(described.map { ": " + printable($0.text("summary")) } ?? "").")
+      signing.next("You approved change \(approved)\(described.map { ": " + printable($0.summary) } ?? "").")
     }
     if !wait { signing.next(advice(on: pending)) }
   }
@@ -295,63 +308,60 @@ struct ChangeStep {
   /// - Parameter id: Nil for a new proposal, whose number is not known yet.
   private func report(
     _ submission: NodeAPI.Submission, of id: ChangeID?, wait: Bool, afterReceipt: () -> Void
-  ) async throws -> JSONValue? {
+  ) async throws -> ValidatorsDocument.Change? {
     let isJSON = signing.submit.json.json
     var watch: ChangeWatch?
-    var pending: JSONValue?
+    var pending: ValidatorsDocument.Change?
     var ending: ChangeEnding?
-    try await signing.submit.report(submission) { receipt in
+    try await signing.submit.report(submission) { _ in
       var started = ChangeWatch(
-        id: id, change: change, described: described, since: receipt.height, api: signing.submit.socket.api,
+        id: id, change: change, described: described, since: submission.height ?? 0, api: signing.submit.socket.api,
         patience: signing.duration)
       // The step stands even if this read fails.
       if !signing.submit.noWait { pending = try? await started.findPending() }
       // The one JSON document has to wait for the outcome. People see their receipt first.
       if wait, isJSON { ending = await started.follow() }
       watch = started
-      var added: [String: JSONValue] = ["changeId": started.id.map { .integer(Int64(clamping: $0)) } ?? .null]
-      added["outcome"] = ending?.document
-      added["change"] = described
-      return added
+      return JSONValue.members(of: VoteReport(changeId: started.id, outcome: ending?.document, change: described))
     }
     afterReceipt()
     if wait, !isJSON {
-      if approved == nil, pending?.text("state") == "open" { signing.next(advice(on: pending)) }
+      if approved == nil, pending?.state == "open" { signing.next(advice(on: pending)) }
       ending = await watch?.follow()
     }
     try ending?.conclude(isQuiet: isJSON)
     return pending
   }
 
-  private func advice(on pending: JSONValue?) -> String {
+  private func advice(on pending: ValidatorsDocument.Change?) -> String {
     guard let pending else {
       return "`novation validator status` shows pending changes, and `novation status` a running notice."
     }
-    let id = printable(pending.text("id"))
-    guard approved == nil, pending.text("state") == "open" else {
+    let id = pending.id
+    guard approved == nil, pending.state == "open" else {
       return """
-        Change \(id) \(pending.text("state") == "open" ? "" : "is approved, and ")waits for \
-        \(printable(pending.text("waitsFor"))). `novation validator status --wait \(id)` follows it.
+        Change \(id) \(pending.state == "open" ? "" : "is approved, and ")waits for \
+        \(printable(pending.waitsFor)). `novation validator status --wait \(id)` follows it.
         """
     }
     return """
-      Change \(id) needs approval from \(printable(pending.text("needed"))) validators. Your proposal counts as one; the \
+      Change \(id) needs approval from \(pending.needed) validators. Your proposal counts as one; the \
       others run `novation validator approve \(id)`.
       """
   }
 }
 
 extension SigningOptions {
-  /// `/v1/validators`
-  func validators() async throws -> JSONValue {
+  func validators() async throws -> ValidatorsDocument {
     try submit.socket.requireSocket()
-    return try await submit.socket.api.read(RequestPath("validators"), timeout: duration)
+    return try await submit.socket.api.read(ValidatorsDocument.self, at: RequestPath("validators"), timeout: duration)
   }
 
-  func protocolVersion() async throws -> ProtocolVersion {
-    let status = try await submit.socket.api.read(RequestPath("status"), timeout: duration)
-    return ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1)
+  func status() async throws -> StatusDocument {
+    try await submit.socket.api.read(StatusDocument.self, at: RequestPath("status"), timeout: duration)
   }
+
+  func protocolVersion() async throws -> ProtocolVersion { try await status().protocolVersion }
 
   /// What happens now, for people.
   func next(_ text: String) {

@@ -10,6 +10,7 @@ import CommandKit
 import Governance
 import Platform
 import Primitives
+import Server
 import Wire
 
 struct ChangeWatch {
@@ -27,8 +28,9 @@ struct ChangeWatch {
   /// Nil until a new proposal has been found among the pending changes.
   private(set) var id: ChangeID?
   private var change: ValidatorChange?
-  /// Its summary and values.
-  private var described: JSONValue?
+  /// Nil until the node has described the change.
+  private var summary: String?
+  private var values: [ChangedValue]
   private let api: NodeAPI
   private let patience: Duration
   /// The block of the proposal or approval.
@@ -37,18 +39,20 @@ struct ChangeWatch {
   private var height: Height
   /// The newest block after which the change had not ended.
   private var openAt: Height
-  private var reportedFailures: Int64 = 0
+  private var reportedFailures: UInt32 = 0
   /// The block of the latest failed resharing that was shown.
   private var reportedRetry: Height = 0
 
   /// - Parameter patience: For how long the node may fail to answer.
   init(
-    id: ChangeID?, change: ValidatorChange? = nil, described: JSONValue? = nil, since: Height, api: NodeAPI,
+    id: ChangeID?, change: ValidatorChange? = nil, described: ChangeForecastDocument? = nil, since: Height,
+    api: NodeAPI,
     patience: Duration
   ) {
     self.id = id
     self.change = change
-    self.described = described
+    summary = described?.summary
+    values = described?.values ?? []
     self.api = api
     self.patience = patience
     self.since = since
@@ -57,7 +61,9 @@ struct ChangeWatch {
   }
 
   /// Its entry in the list of pending changes.
-  mutating func findPending() async throws -> JSONValue? { await notePending(in: try await read("validators")) }
+  mutating func findPending() async throws -> ValidatorsDocument.Change? {
+    await notePending(in: try await validators())
+  }
 
   /// Reports each stage on standard error until the change has ended, or the node has been away for too long.
   mutating func follow() async -> ChangeEnding {
@@ -88,32 +94,42 @@ struct ChangeWatch {
   private var name: String { id.map { "change \($0)" } ?? "the change" }
 
   private func ending(_ verdict: Verdict) -> ChangeEnding {
-    ChangeEnding(id: id, summary: described?["summary"]?.string, verdict: verdict)
+    ChangeEnding(id: id, summary: summary, verdict: verdict)
   }
 
   // MARK: Looking
 
-  private mutating func read(_ route: String) async throws(CommandFailure) -> JSONValue {
-    let path = RequestPath(route).with("consistency", "causal").with("atLeast", String(height))
-    let document = try await api.read(path, timeout: patience)
+  private mutating func validators() async throws(CommandFailure) -> ValidatorsDocument {
+    let document = try await api.read(ValidatorsDocument.self, at: current("validators"), timeout: patience)
     height = max(height, document.height)
     return document
   }
 
+  private mutating func parameters() async throws(CommandFailure) -> ParametersDocument {
+    let document = try await api.read(ParametersDocument.self, at: current("parameters"), timeout: patience)
+    height = max(height, document.height)
+    return document
+  }
+
+  private func current(_ route: String) -> RequestPath {
+    RequestPath(route).with("consistency", "causal").with("atLeast", String(height))
+  }
+
   /// Whether an entry of a list is about this change. Without a number, that is one with its summary from the step's block on.
-  private func isOwn(_ entry: JSONValue, at block: String) -> Bool {
-    if let id { return entry.text("id") == String(id) }
-    return entry["summary"] == described?["summary"] && Height(entry.text(block)) ?? 0 >= since
+  private func isOwn(_ entry: some ListedChange) -> Bool {
+    if let id { return entry.id == id }
+    return entry.summary == summary && entry.height >= since
   }
 
-  private mutating func adopt(_ entry: JSONValue) {
-    id = ChangeID(entry.text("id"))
-    described = described ?? entry
+  private mutating func adopt(_ entry: some ListedChange) {
+    id = entry.id
+    guard summary == nil else { return }
+    summary = entry.summary
+    values = entry.changedValues ?? []
   }
 
-  private mutating func notePending(in document: JSONValue) async -> JSONValue? {
-    let own = (document["changes"]?.array ?? []).filter { isOwn($0, at: "proposedAt") }
-    guard let entry = own.first else { return nil }
+  private mutating func notePending(in document: ValidatorsDocument) async -> ValidatorsDocument.Change? {
+    guard let entry = document.changes.first(where: isOwn) else { return nil }
     adopt(entry)
     openAt = document.height
     if change == nil, let id { change = await api.pendingChange(id, atLeast: height, timeout: patience) }
@@ -121,44 +137,42 @@ struct ChangeWatch {
   }
 
   private mutating func look(_ report: inout StageReport) async throws(CommandFailure) -> Sighting {
-    let document = try await read("validators")
+    let document = try await validators()
     let pending = await notePending(in: document)
-    let outcome = document["outcomes"]?.array?.last { isOwn($0, at: "height") }
+    let outcome = document.outcomes?.last(where: isOwn)
     if let pending {
-      if let failures = pending["failures"]?.integer, failures > reportedFailures {
-        reportedFailures = failures
-        let allowed = pending["attemptsAllowed"]?.integer.map { " of \($0)" } ?? ""
-        report.show("attempt \(failures)\(allowed) failed. \(outcome?.text("explanation") ?? "")")
+      if pending.failures > reportedFailures {
+        reportedFailures = pending.failures
+        let allowed = pending.attemptsAllowed.map { " of \($0)" } ?? ""
+        report.show("attempt \(pending.failures)\(allowed) failed. \(outcome?.explanation ?? "")")
       } else if let outcome, outcome.height > reportedRetry {
         // CHANGE-5: a resharing that only a present validator held up costs no attempt.
-        report.show("the resharing starts again. \(outcome.text("explanation"))")
+        report.show("the resharing starts again. \(outcome.explanation ?? "")")
       }
       reportedRetry = outcome?.height ?? 0
-      return .waiting(pending.text("waitsFor"))
+      return .waiting(pending.waitsFor)
     }
-    if let outcome, let state = ChangeEnding.State(rawValue: outcome.text("state")) {
+    if let outcome, let state = ChangeEnding.State(rawValue: outcome.state) {
       adopt(outcome)
       return .ended(
-        Verdict(
-          state: state, reason: outcome["reason"]?.string, explanation: outcome["explanation"]?.string,
-          height: outcome.height))
+        Verdict(state: state, reason: outcome.reason, explanation: outcome.explanation, height: outcome.height))
     }
     guard let change, change.market == nil else { return try await lookAtMarket() }
-    return .ended(ChangeEffect(of: change).verdict(Roster(document), parameters: try await read("parameters")))
+    return .ended(ChangeEffect(of: change).verdict(Roster(document), parameters: try await parameters()))
   }
 
   private mutating func lookAtMarket() async throws(CommandFailure) -> Sighting {
-    let market = try await read("parameters")["market"]
-    if let notice = market?["notices"]?.array?.last(where: { isOwn($0, at: "height") }) {
+    let market = try await parameters().market
+    if let notice = market.notices.last(where: isOwn) {
       adopt(notice)
       openAt = height
-      return .waiting("the end of its notice, at \(HumanText.time(notice.text("from")))", isNotice: true)
+      return .waiting("the end of its notice, at \(HumanText.time(notice.from))", isNotice: true)
     }
     // A node may have pruned the blocks from before the watch.
     let event = change == nil ? try? await lastEvent() : try await lastEvent()
     if let event { adopt(event) }
-    if let event, event.text("state") != "announced" {
-      guard event.text("state") == "refused" else { return .ended(Verdict(state: .inForce, height: event.height)) }
+    if let event, event.state != "announced" {
+      guard event.state == "refused" else { return .ended(Verdict(state: .inForce, height: event.height)) }
       return .ended(
         Verdict(
           state: .dropped, explanation: "It no longer fitted the market when its turn came.", height: event.height))
@@ -167,27 +181,25 @@ struct ChangeWatch {
       let explanation = "No such change is pending, and the chain has kept no outcome of it."
       return .ended(Verdict(state: .unknown, explanation: explanation))
     }
-    if market.map(TermsReview.init)?.hasInForce(described?["values"]?.array ?? []) == true {
-      return .ended(Verdict(state: .inForce))
-    }
+    if TermsReview(market).hasInForce(values) { return .ended(Verdict(state: .inForce)) }
     return .ended(
       Verdict(state: .dropped, explanation: "It was withdrawn, has lapsed, or a later change has replaced it."))
   }
 
   /// The change's latest `marketChange` event since it was last seen.
-  private func lastEvent() async throws(CommandFailure) -> JSONValue? {
-    var found: JSONValue?
+  private func lastEvent() async throws(CommandFailure) -> MarketChangeDocument? {
+    var found: MarketChangeDocument?
     var from = max(1, openAt)
     while from <= height {
       let path = RequestPath("events").with("types", "marketChange").with("from", String(from)).with(
         "to", String(height))
-      let page = try await api.read(path, timeout: patience)
-      let events = (page["events"]?.array ?? []).compactMap { $0["marketChange"] }
-      found = events.last { isOwn($0, at: "height") } ?? found
-      guard let last = Height(page.text("to")), last >= from else {
+      let page = try await api.read(EventsDocument.self, at: path, timeout: patience)
+      found = page.events.compactMap(\.marketChange).last(where: isOwn) ?? found
+      guard page.to >= from else {
         throw CommandFailure(.unreachable, "its ledger does not have block \(from) yet")
       }
-      from = last + 1
+      guard page.to < height else { break }
+      from = page.to + 1
     }
     return found
   }

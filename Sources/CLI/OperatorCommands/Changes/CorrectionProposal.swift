@@ -53,7 +53,7 @@ extension ValidatorCommand.Propose {
 
     func run() async throws {
       let socket = options.signing.submit.socket
-      try await requireVersion(of: socket.api)
+      try await requireVersion()
       let terms = try await NetworkTerms.load(from: socket.api, timeout: options.signing.duration)
       let sourceID = try terms.source(source)
       let keys = KeyLocator(socket: socket.socket)
@@ -78,9 +78,8 @@ extension ValidatorCommand.Propose {
       return typedReference ?? BookingCorrection.reference(ofDeposit: number ?? 0, source: source)
     }
 
-    private func requireVersion(of api: NodeAPI) async throws {
-      let status = try await api.read(RequestPath("status"), timeout: options.signing.duration)
-      let rules = ProtocolRules(version: ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
+    private func requireVersion() async throws {
+      let rules = ProtocolRules(version: try await options.signing.protocolVersion())
       guard rules.correctsBookings else {
         throw CommandFailure(
           .failed, "corrections need protocol version 5, but the network runs version \(rules.version)",

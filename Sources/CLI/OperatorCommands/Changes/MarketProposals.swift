@@ -69,15 +69,14 @@ extension ValidatorCommand.Propose {
       guard names.contains(where: { $0.contains("allowance") || $0.contains("ppm.") }) else {
         return MarketParameter.all
       }
-      let api = options.signing.submit.socket.api
-      let status = try await api.read(RequestPath("status"), timeout: options.signing.duration)
-      let rules = ProtocolRules(version: ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
+      let rules = ProtocolRules(version: try await options.signing.protocolVersion())
       guard rules.boundsGapLosses else {
         throw CommandFailure(
           .failed, "values for one underlying need protocol version 4, but the network runs version \(rules.version)",
           hint: "nothing was sent")
       }
-      let terms = try await NetworkTerms.load(from: api, timeout: options.signing.duration)
+      let terms = try await NetworkTerms.load(
+        from: options.signing.submit.socket.api, timeout: options.signing.duration)
       return MarketParameter.governed(under: rules, underlyings: terms.underlyings)
     }
 

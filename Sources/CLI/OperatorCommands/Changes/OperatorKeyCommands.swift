@@ -1,5 +1,6 @@
 // `novation validator operator-key` and `validator propose operator-key` (OPERATOR-2, OPERATOR-3).
 
+import APIModel
 import ArgumentParser
 import CommandKit
 import Governance
@@ -44,20 +45,22 @@ extension ValidatorCommand.Propose {
 
     func run() async throws {
       let document = try await options.validators()
-      let standby = document["standbys"]?.array?.first { $0.text("name") == validator }
+      let standby = document.standbys.first { $0.name == validator }
       let identity =
-        try PublicKey(hex: standby?.text("publicKey") ?? validator) ?? options.key(of: validator, in: document)
+        try PublicKey(hex: standby?.publicKey ?? validator) ?? options.key(of: validator, in: document)
       try await options.propose(operatorKey: publicKey, of: identity, document)
     }
   }
 }
 
 extension ProposalOptions {
-  fileprivate func propose(operatorKey text: String, of identity: PublicKey, _ document: JSONValue) async throws {
+  fileprivate func propose(operatorKey text: String, of identity: PublicKey, _ document: ValidatorsDocument)
+    async throws
+  {
     let key = try PublicKey(argument: text, socket: signing.submit.socket.socket)
     let change = ValidatorChange.operatorKey(key, of: identity)
-    let count = document["validators"]?.array?.count ?? 0
-    if document["quorum"]?.integer == Int64(count) {
+    let count = document.validators.count
+    if document.quorum == count {
       guard PublicKey(hex: text) == nil else {
         throw CommandFailure(
           .failed, "hexadecimal has no checksum, and the other validators are too few to replace a mistyped key",
@@ -66,12 +69,12 @@ extension ProposalOptions {
       Terminal.warn("the other validators are no quorum, so nobody can replace this key if it is lost; keep a copy")
     }
     if dryRun { return try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing).rehearse() }
-    let owner = ValidatorView.withStandbys(document).first { $0.text("publicKey") == identity.hex }
-    let isFirst = try owner?["operatorKey"] == nil && self.identity(in: document) == identity
+    let owner = document.withStandbys.first { $0.publicKey == identity.hex }
+    let isFirst = try owner?.operatorKey == nil && self.identity(in: document) == identity
     guard isFirst || count == 1 else { return try await propose(change, document) }
     try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing).enact(wait: waiting.wait)
     guard !signing.submit.noWait else { return }
     signing.next(
-      "This key now votes for \(printable(owner?.text("name") ?? identity.hex)). Repeat any undecided votes with it.")
+      "This key now votes for \(printable(owner?.name ?? identity.hex)). Repeat any undecided votes with it.")
   }
 }

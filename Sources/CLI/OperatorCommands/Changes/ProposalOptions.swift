@@ -1,5 +1,6 @@
 // What every `novation validator propose` command takes, and how it turns a change into a forecast or a proposal.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -43,18 +44,17 @@ struct ProposalOptions: ParsableArguments {
 
   func validate() throws { try waiting.validate(dryRun: dryRun, signing: signing) }
 
-  func validators() async throws -> JSONValue { try await signing.validators() }
+  func validators() async throws -> ValidatorsDocument { try await signing.validators() }
 
   /// The identity key of the validator whose operator key signs, or else the signing key itself.
-  func identity(in document: JSONValue) throws -> PublicKey {
+  func identity(in document: ValidatorsDocument) throws -> PublicKey {
     let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
     return Roster(document).all.first { $0.operatorKey == signer }?.validator.key ?? signer
   }
 
   /// The key of the validator that `choice` names.
-  func key(of choice: String, in document: JSONValue) throws -> PublicKey {
-    let found = try ValidatorView.selected(choice, of: document)["validators"]?.array?.first
-    guard let key = found.flatMap({ PublicKey(hex: $0.text("publicKey")) }) else {
+  func key(of choice: String, in document: ValidatorsDocument) throws -> PublicKey {
+    guard let key = PublicKey(hex: try document.validator(named: choice).publicKey) else {
       throw CommandFailure(.failed, "the node's response has no public key for \(printable(choice))")
     }
     return key
@@ -62,7 +62,7 @@ struct ProposalOptions: ParsableArguments {
 
   /// Like `key(of:in:)`, but also finds a key that a recent vote has taken out, so that a repeated command is recognised. The node
   /// refuses any other change about that key.
-  func keyOfLeaver(_ choice: String, in document: JSONValue) async throws -> PublicKey {
+  func keyOfLeaver(_ choice: String, in document: ValidatorsDocument) async throws -> PublicKey {
     do {
       return try key(of: choice, in: document)
     } catch {
@@ -74,7 +74,7 @@ struct ProposalOptions: ParsableArguments {
   }
 
   /// - Parameter needsNode: only where a new validator's node is there and follows.
-  func propose(_ change: ValidatorChange, _ document: JSONValue, needsNode: Bool = false) async throws {
+  func propose(_ change: ValidatorChange, _ document: ValidatorsDocument, needsNode: Bool = false) async throws {
     var step = try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing, withImpact: dryRun)
     step.acceptsRisk = risk.isAccepted
     if dryRun { return change.market == nil ? await forecast(change, document, step) : try step.rehearse() }
@@ -104,11 +104,11 @@ struct ProposalOptions: ParsableArguments {
     try await step.waitUntilSafe()
   }
 
-  private func forecast(_ change: ValidatorChange, _ document: JSONValue, _ step: ChangeStep) async {
+  private func forecast(_ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep) async {
     step.show()
-    let forecast = await ProposalForecast(change, document, latency: latency?.value)
+    let forecast = await ProposalForecast(change, .object(JSONValue.members(of: document)), latency: latency?.value)
     if signing.submit.json.json {
-      let document = step.members.merging(forecast.document.object ?? [:]) { $1 }
+      let document = JSONValue.members(of: step.rehearsal).merging(JSONValue.members(of: forecast.document)) { $1 }
       return Terminal.output.line(JSONText.render(JSONValue.object(document)))
     }
     Terminal.output.write(forecast.table.render(style: Terminal.output.style))

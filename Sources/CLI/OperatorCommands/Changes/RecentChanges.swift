@@ -21,15 +21,12 @@ struct RecentChanges {
   /// Oldest first. Empty before protocol version 5, and if the node does not give the records.
   private let outcomes: [Outcome]
 
-  /// - Parameter document: `/v1/validators`, whose outcomes have only a summary. The exact changes are read from the state.
-  init(_ document: JSONValue, signing: SigningOptions) async {
-    let entries = (document["outcomes"]?.array ?? []).filter {
-      $0.text("state") == "inForce" && $0.text("cause") == "proposal"
-    }
+  /// The document's outcomes have only a summary, so this reads the exact changes from the state.
+  init(_ document: ValidatorsDocument, signing: SigningOptions) async {
+    let entries = (document.outcomes ?? []).filter { $0.state == "inForce" && $0.cause == "proposal" }
     let names = entries.map { entry -> RecordName in
-      let id: ChangeID = ChangeID(entry.text("id")) ?? 0
       var key = WireWriter()
-      key.write(id)
+      key.write(entry.id)
       return RecordName(table: GovernanceTable.changeOutcomes, key: key.bytes)
     }
     var found: [Outcome] = []
@@ -39,7 +36,7 @@ struct RecentChanges {
     {
       for (entry, bytes) in zip(entries, answer.values) {
         guard let bytes, let record = try? WireReader.decode(ChangeOutcome.self, from: bytes) else { continue }
-        found.append(Outcome(id: record.id, change: record.change, summary: entry.text("summary")))
+        found.append(Outcome(id: record.id, change: record.change, summary: entry.summary))
       }
     }
     roster = Roster(document)
@@ -69,7 +66,7 @@ struct RecentChanges {
     if case .replaceKeyAndAddress(_, let key, let host, let port) = change {
       return roster.validators.contains { $0.key == key && $0.host == host && $0.port == port }
     }
-    return ChangeEffect(of: change).verdict(roster, parameters: .null).state == .inForce
+    return ChangeEffect(of: change).verdict(roster, parameters: nil).state == .inForce
   }
 
   /// A name, an index or an operator key can follow the seat. The same command then names the new key in place of the former one.

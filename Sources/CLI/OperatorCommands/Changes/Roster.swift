@@ -1,5 +1,6 @@
 // The validators and standbys of `/v1/validators` as values.
 
+import APIModel
 import CommandKit
 import Governance
 import Platform
@@ -11,21 +12,20 @@ struct Roster {
     let operatorKey: PublicKey?
     let attestationKey: PublicKey?
     /// The newest protocol version that its node runs, if that is known.
-    let newestVersion: Int64?
+    let newestVersion: ProtocolVersion?
     /// How the asked node sees a validator: self, good, silent or disconnected. Empty for a standby.
     let health: String
 
-    fileprivate init?(_ entry: JSONValue) {
-      guard let key = PublicKey(hex: entry.text("publicKey")) else { return nil }
-      let address = SocketAddressText(entry.text("address")) ?? SocketAddressText(host: entry.text("address"), port: 0)
+    fileprivate init?(_ entry: some ListedValidator, seat: ValidatorsDocument.Validator?) {
+      guard let key = PublicKey(hex: entry.publicKey) else { return nil }
+      let address = SocketAddressText(entry.address) ?? SocketAddressText(host: entry.address, port: 0)
       let data = OperatorData(
-        operatorName: entry.text("operatorName"), network: entry.text("network"), country: entry.text("country"),
-        version: entry.text("version"))
-      validator = Validator(name: entry.text("name"), key: key, host: address.host, port: address.port, data: data)
-      operatorKey = PublicKey(hex: entry.text("operatorKey"))
-      attestationKey = PublicKey(hex: entry.text("attestationKey"))
-      newestVersion = entry["protocolVersion"]?.integer
-      health = entry.text("health")
+        operatorName: entry.operatorName, network: entry.network, country: entry.country, version: seat?.version ?? "")
+      validator = Validator(name: entry.name, key: key, host: address.host, port: address.port, data: data)
+      operatorKey = entry.operatorKey.flatMap { PublicKey(hex: $0) }
+      attestationKey = entry.attestationKey.flatMap { PublicKey(hex: $0) }
+      newestVersion = seat?.protocolVersion
+      health = seat?.health ?? ""
     }
 
     var name: String { printable(validator.name) }
@@ -38,13 +38,12 @@ struct Roster {
   /// False for a network whose genesis has switched the group key off.
   let makesGroupKey: Bool
 
-  init(_ document: JSONValue) {
-    let validators = document["validators"]?.array ?? []
-    seated = validators.compactMap(Member.init)
-    standbys = (document["standbys"]?.array ?? []).compactMap(Member.init)
-    quorum = Int(clamping: document["quorum"]?.integer ?? 1)
+  init(_ document: ValidatorsDocument) {
+    seated = document.validators.compactMap { Member($0, seat: $0) }
+    standbys = document.standbys.compactMap { Member($0, seat: nil) }
+    quorum = document.quorum
     height = document.height
-    makesGroupKey = document["keys"]?["epochBlocks"]?.integer != 0
+    makesGroupKey = document.keys.epochBlocks != 0
   }
 
   var validators: [Validator] { seated.map(\.validator) }
@@ -58,10 +57,7 @@ extension Validator {
   var address: SocketAddressText { SocketAddressText(host: host, port: port) }
 }
 
-extension JSONValue {
-  /// The block that an answer or a receipt is about; 0 if it names none.
-  var height: Height { Height(clamping: self["height"]?.integer ?? 0) }
-
-  /// The texts of one list of a `SafetyVerdict`: "obstacles" or "warnings".
-  func reasons(_ list: String) -> [String] { (self[list]?.array ?? []).map { printable($0.text("reason")) } }
+extension [SafetyConcern] {
+  /// Safe for a terminal.
+  var reasons: [String] { map { printable($0.reason) } }
 }

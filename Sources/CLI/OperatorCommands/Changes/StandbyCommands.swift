@@ -1,5 +1,6 @@
 // `novation validator nominate|dismiss|rejoin`: who may take the place of a validator that fails (rules H7 to H10).
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -76,12 +77,10 @@ extension ValidatorCommand {
     /// What the asked node sees that this standby lacks (GUARD-3). The declaration stands even if this read fails.
     private func concerns() async -> [String] {
       guard let key = try? KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key),
-        let status = try? await signing.submit.socket.api.read(RequestPath("status"), timeout: signing.duration),
-        let own = status["healing"]?["standbys"]?.array?.first(where: { $0.text("publicKey") == key.hex })
+        let own = try? await signing.status().healing?.standbys.first(where: { $0.publicKey == key.hex })
       else { return [] }
       // With --no-wait the chain does not show the declaration yet.
-      let obstacles = (own["obstacles"]?.array ?? []).filter { $0.text("kind") != "standing" }
-      return obstacles.map { printable($0.text("reason")) } + own.reasons("warnings")
+      return own.obstacles.filter { $0.kind != SafetyConcern.Kind.standing.rawValue }.reasons + own.warnings.reasons
     }
 
     /// Returns when the node has every final block or the time is up. Sending then says what is wrong, if anything.
@@ -89,7 +88,9 @@ extension ValidatorCommand {
       let deadline = ContinuousClock.now + signing.duration
       while ContinuousClock.now < deadline {
         let left = deadline - .now
-        if (try? await signing.submit.socket.api.read(RequestPath("validators"), timeout: left)) != nil { return }
+        let answer = try? await signing.submit.socket.api.read(
+          ValidatorsDocument.self, at: RequestPath("validators"), timeout: left)
+        if answer != nil { return }
         try await Task.sleep(for: .milliseconds(100))
       }
     }

@@ -12,6 +12,12 @@ import Primitives
 import Wire
 
 struct StandbyVote {
+  /// What `--json` prints in place of a receipt.
+  private struct Repetition: Encodable {
+    let status: String = "alreadyDone"
+    let message: String
+  }
+
   let step: StandbyStep
   let signing: SigningOptions
 
@@ -29,10 +35,7 @@ struct StandbyVote {
   private func reportsRepetition() async -> Bool {
     guard let message = try? await repetition() else { return false }
     signing.next(message)
-    if signing.submit.json.json {
-      let document: [String: JSONValue] = ["status": "alreadyDone", "message": .string(message)]
-      Terminal.output.line(JSONText.render(JSONValue.object(document)))
-    }
+    if signing.submit.json.json { Terminal.output.line(JSONText.render(Repetition(message: message))) }
     return true
   }
 

@@ -1,5 +1,6 @@
 // Objections to parameter values that are within their ranges, but change nothing, remove a protection or make a feature unusable.
 
+import APIModel
 import CommandKit
 import Governance
 import Platform
@@ -19,15 +20,13 @@ struct TermsReview {
   /// The names of the parameters whose notice is running.
   private let announced: Set<String>
 
-  /// - Parameter market: That member of `/v1/parameters`.
-  init(_ market: JSONValue) {
-    inForce = Self.table(market["parameters"]?.array ?? [], of: "value")
-    let notices = market["notices"]?.array ?? []
-    announced = Set(notices.flatMap { $0["values"]?.array ?? [] }.map { $0.text("name") })
+  init(_ market: MarketTermsDocument) {
+    inForce = Dictionary(market.parameters.map { ($0.name, $0.value) }) { $1 }
+    announced = Set(market.notices.flatMap(\.values).map(\.name))
   }
 
   /// - Parameter values: The old and new value, as the node describes the change.
-  static func objections(to new: ParameterValue, values: [JSONValue], roster: Roster) -> Objections {
+  static func objections(to new: ParameterValue, values: [ChangedValue], roster: Roster) -> Objections {
     if [.sealing, .fallback].contains(new.parameter), new.value == 1, !roster.makesGroupKey {
       return .refusal("\(new.parameter.name) needs a group key, and this network's genesis has switched that off")
     }
@@ -35,8 +34,8 @@ struct TermsReview {
   }
 
   /// - Parameter values: The old and new values, as the node describes the change.
-  func objections(toSettings values: [JSONValue]) -> Objections {
-    let proposed = Self.table(values, of: "new")
+  func objections(toSettings values: [ChangedValue]) -> Objections {
+    let proposed = Dictionary(values.map { ($0.name, $0.new) }) { $1 }
     // Proposing the value in force is how a quorum cancels an announced one.
     if Self.changesNothing(values), announced.isDisjoint(with: proposed.keys) {
       return .warning("this changes nothing")
@@ -50,8 +49,8 @@ struct TermsReview {
   }
 
   /// Whether all these new values are in force.
-  func hasInForce(_ values: [JSONValue]) -> Bool {
-    !values.isEmpty && values.allSatisfy { inForce[$0.text("name")] == $0.text("new") }
+  func hasInForce(_ values: [ChangedValue]) -> Bool {
+    !values.isEmpty && values.allSatisfy { inForce[$0.name] == $0.new }
   }
 
   private func narrowWidths(_ proposed: [String: String]) -> [String] {
@@ -80,11 +79,7 @@ struct TermsReview {
     }
   }
 
-  private static func changesNothing(_ values: [JSONValue]) -> Bool {
-    !values.isEmpty && values.allSatisfy { $0["old"]?.string == $0.text("new") }
-  }
-
-  private static func table(_ rows: [JSONValue], of member: String) -> [String: String] {
-    Dictionary(rows.map { ($0.text("name"), $0.text(member)) }) { $1 }
+  private static func changesNothing(_ values: [ChangedValue]) -> Bool {
+    !values.isEmpty && values.allSatisfy { $0.old == $0.new }
   }
 }

@@ -1,5 +1,6 @@
 // How a command line describes a validator: who joins, its next key, its address and its operator.
 
+import APIModel
 import ArgumentParser
 import CommandKit
 import Governance
@@ -81,11 +82,10 @@ struct OperatorOptions: ParsableArguments {
   }
 
   /// What is not given stays as it is.
-  func data(over present: JSONValue? = nil) -> OperatorData {
-    func text(_ new: String?, _ name: String) -> String { new ?? present?.text(name) ?? "" }
-    return OperatorData(
-      operatorName: text(operatorName, "operatorName"), network: text(network, "network"),
-      country: text(country, "country"), version: text(nodeVersion, "version"))
+  func data(over present: ValidatorsDocument.Validator? = nil) -> OperatorData {
+    OperatorData(
+      operatorName: operatorName ?? present?.operatorName ?? "", network: network ?? present?.network ?? "",
+      country: country ?? present?.country ?? "", version: nodeVersion ?? present?.version ?? "")
   }
 }
 

@@ -1,5 +1,6 @@
 // `novation validator propose|approve|withdraw|retire|rotate-key`: how operators change who decides (rules V1 to V8, CHANGE-1).
 
+import APIModel
 import ArgumentParser
 import Clearing
 import CommandKit
@@ -133,7 +134,7 @@ extension ValidatorCommand {
 
       func run() async throws {
         let document = try await options.validators()
-        let present = try ValidatorView.selected(validator, of: document)["validators"]?.array?.first
+        let present = try document.validator(named: validator)
         try await options.propose(
           .data(options.key(of: validator, in: document), about.data(over: present)), document)
       }

@@ -15,8 +15,8 @@ struct DebtorCheck {
 
   /// Throws if finishing the reconciliation would authorise a withdrawal of an account that has a payout debt.
   func run() async throws(CommandFailure) {
-    let status = try await api.read(RequestPath("status"), timeout: timeout)
-    let rules = ProtocolRules(version: ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
+    let status = try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
+    let rules = ProtocolRules(version: status.protocolVersion)
     guard !rules.collectsFromHeldWithdrawals else { return }
     let numbers = try await withdrawalsOfDebtors().map(String.init).joined(separator: ", ")
     guard !numbers.isEmpty else { return }
@@ -29,25 +29,20 @@ struct DebtorCheck {
         """)
   }
 
-  private func withdrawalsOfDebtors() async throws(CommandFailure) -> [Int64] {
-    var found: [Int64] = []
-    var first: Int64 = 1
+  private func withdrawalsOfDebtors() async throws(CommandFailure) -> [UInt64] {
+    var found: [UInt64] = []
+    var first: UInt64 = 1
     while true {
-      let page = try await api.read(RequestPath("withdrawals").with("from", String(first)), timeout: timeout)
-      let open = (page["withdrawals"]?.array ?? []).compactMap(Self.numberAndAccount)
-      guard let last = open.last, last.number >= first else { return found }
+      let path = RequestPath("withdrawals").with("from", String(first))
+      let page = try await api.read(WithdrawalsDocument.self, at: path, timeout: timeout)
+      let open = page.withdrawals.compactMap { entry in
+        AccountID(hex: entry.account).map { (number: entry.withdrawal, account: $0) }
+      }
+      guard let last = open.last, (first..<UInt64.max).contains(last.number) else { return found }
       let names = open.map { RecordName(PayoutDebts.tableID, AccountKey($0.account)) }
-      let height = Height(clamping: page["height"]?.integer ?? 0)
-      let debts = try await api.records(names, atLeast: height, timeout: timeout).values
+      let debts = try await api.records(names, atLeast: page.height, timeout: timeout).values
       found += zip(open, debts).filter { $1 != nil }.map(\.0.number)
-      first = last.number.saturatingAdding(1)
+      first = last.number + 1
     }
-  }
-
-  private static func numberAndAccount(of withdrawal: JSONValue) -> (number: Int64, account: AccountID)? {
-    guard let number = withdrawal["withdrawal"]?.integer,
-      let account = withdrawal["account"]?.string.flatMap({ AccountID(hex: $0) })
-    else { return nil }
-    return (number, account)
   }
 }

@@ -73,15 +73,16 @@ struct InstrumentCommand: AsyncParsableCommand {
     /// a repeated command leaves single halts alone.
     private func takesMeasure(_ symbol: String, _ state: InstrumentState) async throws -> Bool {
       guard let all = try await signing.measuresIfSupported() else { return false }
-      let restrictions = all.having("underlying", symbol.uppercased()).filter { $0.text("kind") != "margin" }
+      let restrictions = all.filter { $0.underlying == symbol.uppercased() && $0.restrictsTrading }
       guard state == .open, restrictions.documents.isEmpty else { return true }
       return try await !listed(of: symbol, in: Self.trading).isEmpty
     }
 
     private func listed(of symbol: String, in states: String) async throws -> [String] {
       let path = RequestPath("instruments").with("underlying", symbol).with("kind", "option,future")
-      let reply = try await signing.submit.socket.api.read(path.with("state", states), timeout: signing.duration)
-      return (reply["instruments"]?.array ?? []).map { $0.text("name") }
+      let reply = try await signing.submit.socket.api.read(
+        InstrumentsDocument.self, at: path.with("state", states), timeout: signing.duration)
+      return reply.instruments.map(\.name)
     }
   }
 

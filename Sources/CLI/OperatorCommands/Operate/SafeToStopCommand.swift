@@ -1,5 +1,6 @@
 // `novation validator safe-to-stop`: whether the network can do without this node now (GUARD-1).
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -26,12 +27,12 @@ extension ValidatorCommand {
 
     func run() async throws {
       try socket.requireSocket()
-      let verdict: JSONValue = try await lastVerdict()
-      let reason: String = printable(verdict.text("reason"))
+      let verdict = try await lastVerdict()
+      let reason = printable(verdict.reason)
       if json.json { Terminal.output.line(JSONText.render(verdict)) }
-      for warning in verdict.reasons("warnings") { Terminal.warn(warning) }
-      guard verdict["safe"]?.bool == true else {
-        let reasons = [reason] + verdict.reasons("obstacles").dropFirst()
+      for warning in verdict.warnings.reasons { Terminal.warn(warning) }
+      guard verdict.safe else {
+        let reasons = [reason] + verdict.obstacles.reasons.dropFirst()
         throw CommandFailure(
           .failed, "not safe to stop: \(reasons.joined(separator: "; and "))",
           hint: wait == nil ? "retry with --wait 60" : "see `novation validator status`")
@@ -40,12 +41,12 @@ extension ValidatorCommand {
     }
 
     /// The first positive verdict, or the last one before `wait` ends. A node that is starting is waited for as well.
-    private func lastVerdict() async throws -> JSONValue {
+    private func lastVerdict() async throws -> SafeToStopDocument {
       let deadline: ContinuousClock.Instant = ContinuousClock.now + (wait?.duration ?? Duration.zero)
       while true {
         do throws(CommandFailure) {
-          let verdict: JSONValue = try await ask()
-          if verdict["safe"]?.bool == true || ContinuousClock.now >= deadline { return verdict }
+          let verdict = try await ask()
+          if verdict.safe || ContinuousClock.now >= deadline { return verdict }
         } catch {
           guard error.code == .unreachable, ContinuousClock.now < deadline else { throw error }
         }
@@ -53,9 +54,10 @@ extension ValidatorCommand {
       }
     }
 
-    private func ask() async throws(CommandFailure) -> JSONValue {
-      let status: JSONValue = try await socket.api.read(RequestPath("status"), timeout: timeout.timeout.duration)
-      guard let verdict = status["safeToStop"] else {
+    private func ask() async throws(CommandFailure) -> SafeToStopDocument {
+      let status = try await socket.api.read(
+        StatusDocument.self, at: RequestPath("status"), timeout: timeout.timeout.duration)
+      guard let verdict = status.safeToStop else {
         throw CommandFailure(
           .failed, "this listener does not tell whether the node is safe to stop", hint: "ask on the node's socket")
       }

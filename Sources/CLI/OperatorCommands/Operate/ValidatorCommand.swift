@@ -1,5 +1,6 @@
 // `novation validator list|status`: who decides, how they are doing, and what is about to change.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -30,11 +31,16 @@ struct ValidatorCommand: AsyncParsableCommand {
     )
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      query.print(try await query.read(RequestPath("validators")), ValidatorView.list)
+      try await query.show(ValidatorsDocument.self, at: RequestPath("validators"), ValidatorView.list)
     }
   }
 
   struct Status: AsyncParsableCommand {
+    /// The validators as the node wrote them, with the members that this release does not know.
+    private struct Entries: Codable {
+      var validators: [JSONValue]
+    }
+
     static let configuration = CommandConfiguration(
       commandName: "status",
       abstract: "Show quorums, the group key, validator health as seen by this node, and pending and recent changes.",
@@ -55,18 +61,23 @@ struct ValidatorCommand: AsyncParsableCommand {
       if wait != nil, validator != nil { throw ValidationError("Give either a validator or --wait.") }
     }
 
-    private func follow(_ id: UInt64) async throws {
-      let height = try await query.read(RequestPath("validators")).height
-      var watch = ChangeWatch(id: id, since: height, api: query.socket.api, patience: query.timeout.timeout.duration)
-      let ending = await watch.follow()
-      if query.json.json { Terminal.output.line(JSONText.render(["outcome": ending.document] as JSONValue)) }
-      try ending.conclude(isQuiet: query.json.json)
+    func run() async throws {
+      let answer = try await query.read(ValidatorsDocument.self, at: RequestPath("validators"))
+      if let wait { return try await follow(wait, since: answer.document.height) }
+      guard let validator else { return query.print(answer, ValidatorView.status) }
+      var narrowed = answer.document
+      _ = try narrowed.validator(named: validator)
+      narrowed.validators.removeAll { !$0.isNamed(validator) }
+      var entries = try answer.json.decoded(as: Entries.self)
+      entries.validators = zip(entries.validators, answer.document.validators).filter { $1.isNamed(validator) }.map(\.0)
+      query.print(answer, json: { $0.merging(entries) }) { ValidatorView.status(narrowed, $1) }
     }
 
-    func run() async throws {
-      if let wait { return try await follow(wait) }
-      query.print(
-        try await ValidatorView.selected(validator, of: query.read(RequestPath("validators"))), ValidatorView.status)
+    private func follow(_ id: UInt64, since height: UInt64) async throws {
+      var watch = ChangeWatch(id: id, since: height, api: query.socket.api, patience: query.timeout.timeout.duration)
+      let ending = await watch.follow()
+      if query.json.json { Terminal.output.line(JSONText.render(["outcome": ending.document])) }
+      try ending.conclude(isQuiet: query.json.json)
     }
   }
 }

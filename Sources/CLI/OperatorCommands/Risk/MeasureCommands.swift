@@ -1,5 +1,6 @@
 // `novation risk halt|reduce-only|margin`: the risk manager's commands, and what other commands for measures share with them.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -127,23 +128,19 @@ struct MeasureOptions: ParsableArguments {
 extension SigningOptions {
   /// Nil if the network's protocol version has no measures.
   func measuresIfSupported() async throws -> MeasuresInForce? {
-    let (status, version) = try await statusAndVersion()
-    return version < ActionTag.measure.since ? nil : MeasuresInForce(status: status)
+    try submit.socket.requireSocket()
+    let status = try await status()
+    return status.protocolVersion < ActionTag.measure.since ? nil : MeasuresInForce(status: status)
   }
 
   func requirePriceDoubts() async throws {
-    let version = try await statusAndVersion().version
+    try submit.socket.requireSocket()
+    let version = try await protocolVersion()
     let needed = Measure.Kind.doubtPrice.since
     guard version < needed else { return }
     throw CommandFailure(
       .failed, "a doubt of the price needs protocol version \(needed), but the network runs version \(version)",
       hint: "nothing was sent; a halt with --trust-price stops trading, but cures go on")
-  }
-
-  private func statusAndVersion() async throws -> (status: JSONValue, version: ProtocolVersion) {
-    try submit.socket.requireSocket()
-    let status = try await submit.socket.api.read(RequestPath("status"), timeout: duration)
-    return (status, ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
   }
 
   func measuresInForce() async throws -> MeasuresInForce {
@@ -157,7 +154,7 @@ extension SigningOptions {
   func send(for symbol: String, _ change: (UnderlyingID) -> MeasureChange) async throws {
     try await send { terms in [.measure(change(try terms.underlying(symbol)))] }
     guard !submit.json.json, !submit.noWait else { return }
-    let measures = await MeasuresInForce(asking: submit.socket.api).having("underlying", symbol.uppercased())
+    let measures = await MeasuresInForce(asking: submit.socket.api).filter { $0.underlying == symbol.uppercased() }
     Terminal.output.write(measures.render(Terminal.output.style))
   }
 }

@@ -1,5 +1,6 @@
 // `novation validator propose risk-manager|confirm|lift`: a quorum's part in the controls.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -33,12 +34,15 @@ extension ValidatorCommand.Propose {
     @OptionGroup var options: ProposalOptions
 
     /// The chosen measure, with its document if such a one is in force from this source, or for nil from any.
-    func resolve(source: String?) async throws -> (underlying: UnderlyingID, kind: Measure.Kind, inForce: JSONValue?) {
+    func resolve(source: String?) async throws -> (
+      underlying: UnderlyingID, kind: Measure.Kind, inForce: MeasureDocument?
+    ) {
       let symbol = underlying.uppercased()
-      let found = try await options.signing.measuresInForce().having("underlying", symbol).having("source", source)
-        .having("kind", kind?.rawValue).documents
+      let found = try await options.signing.measuresInForce().documents.filter {
+        $0.underlying == symbol && (source == nil || $0.source == source) && (kind == nil || $0.kind == kind?.rawValue)
+      }
       let id = try await options.signing.terms().underlying(underlying)
-      let names = kind.map { [$0.rawValue] } ?? found.map { $0.text("kind") }
+      let names = kind.map { [$0.rawValue] } ?? found.map(\.kind)
       let kinds = Measure.Kind.allCases.filter { names.contains("\($0)") }
       guard kinds.count == 1 else {
         throw CommandFailure(
@@ -75,14 +79,14 @@ extension ValidatorCommand.Propose {
           hint: "nothing was sent; give --reason to impose a new one")
       }
       try requireChoiceOfPrice(for: kind, isNew: inForce == nil)
-      let percent = raise?.percent ?? UInt16(clamping: inForce?["raisePercent"]?.integer ?? 0)
+      let percent = raise?.percent ?? UInt16(clamping: inForce?.raisePercent ?? 0)
       guard (percent > 0) == (kind == .margin) else {
         throw CommandFailure(
           .failed, kind == .margin ? "a new margin measure needs --raise" : "only a margin measure takes --raise",
           hint: "nothing was sent")
       }
       try await choice.propose(
-        measure.imposing(kind, on: underlying, raisePercent: percent, defaultReason: inForce?.text("reason") ?? ""))
+        measure.imposing(kind, on: underlying, raisePercent: percent, defaultReason: inForce?.reason ?? ""))
     }
 
     /// For a halt that is only confirmed, the risk manager has made the choice.

@@ -8,7 +8,7 @@ enum OptionChainView {
   private static let titles: [String] = ["BID", "ASK", "MARK", "IV %", "OI", "DELTA", "VEGA", "THETA"]
 
   static func render(_ chain: JSONValue, _ style: Style) -> String {
-    var text = MarketWarnings(status: chain).render(style)
+    var text = MarketWarnings(chain["marketWarnings"]?.array?.compactMap(\.string) ?? []).render(style)
     text +=
       style(.bold, printable(chain.text("underlying"))) + "  index "
       + printable(style.money(HumanText.decimal(chain.text("index"))))

@@ -1,5 +1,6 @@
 // `novation query parameters`.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -27,7 +28,9 @@ struct ParametersQuery: AsyncParsableCommand {
     facts.add("custodian", market.text("custodian"))
     facts.add("listing authority", market.text("listingAuthority"))
     facts.add("risk manager", market["riskManager"]?.string)
-    for notice in ChangeView.notices(market["notices"]) { facts.add("notice", TextTable.Cell(notice, .yellow)) }
+    for notice in ((try? market["notices"]?.decoded(as: [MarketChangeDocument].self)) ?? []).map(\.notice) {
+      facts.add("notice", TextTable.Cell(notice, .yellow))
+    }
     return "\n" + table.render(style: style) + "\n" + facts.render(style: style)
   }
 

@@ -12,10 +12,10 @@ struct QueryCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "query", abstract: "Show accounts, P&L, portfolio margin, Greeks, blocks and other state.",
     subcommands: [
-      AccountQuery.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
+      AccountQuery.self, Position.self, Margin.self, Greeks.self, Order.self, Instrument.self,
       CandlesQuery.self, TickerQuery.self, SettlementQuery.self,
       Block.self, TransactionQuery.self,
-      CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
+      CertificateQuery.self, KeysQuery.self, Oracle.self, Liquidations.self, Withdrawal.self,
       ListingRules.self,
       ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self, PrivateBookQuery.self,
     ])
@@ -73,13 +73,6 @@ struct QueryCommand: AsyncParsableCommand {
     }
   }
 
-  struct Book: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "book", abstract: "Show an instrument's order book.")
-    @OptionGroup var book: BookArguments
-    @OptionGroup var query: QueryOptions
-    func run() async throws { query.print(try await query.read(book.path), MarketView.book) }
-  }
-
   struct Instrument: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "instrument", abstract: "Show one instrument, or list those that pass the filters.")
@@ -112,23 +105,14 @@ struct QueryCommand: AsyncParsableCommand {
     private func show(_ instruments: [JSONValue], of document: JSONValue) async {
       let symbols = Set(instruments.map { $0.text("underlying") })
       let all = query.proof ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
-      let measures = all.filter { symbols.contains($0.text("underlying")) }
+      let measures = all.filter { symbols.contains($0.underlying) }
       var members = document.object
-      if !measures.documents.isEmpty { members?["measures"] = .array(measures.documents) }
+      if !measures.documents.isEmpty {
+        members?["measures"] = .array(measures.documents.map { .object(JSONValue.members(of: $0)) })
+      }
       query.print(members.map(JSONValue.object) ?? document) {
         MarketView.instruments(instruments, $0) + measures.render($0)
       }
-    }
-  }
-
-  struct Trade: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "trade", abstract: "Show an instrument's trades, newest first.")
-    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
-    @OptionGroup var page: PageOptions
-    @OptionGroup var query: QueryOptions
-    func run() async throws {
-      query.print(try await query.readHistory(page.narrow(RequestPath("trades", instrument))), page.trades)
     }
   }
 
@@ -151,17 +135,6 @@ struct QueryCommand: AsyncParsableCommand {
     func run() async throws {
       let path = RequestPath("certificates", height.text).with("votes", votes ? "true" : nil)
       query.print(try await query.read(path), ChainView.certificate)
-    }
-  }
-
-  struct Validator: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "validator", abstract: "Show validators' keys, votes, key shares and latencies.")
-    @Argument(help: "Name, index or public key. (default: all)", transform: IDArgument.read) var validator: String?
-    @OptionGroup var query: QueryOptions
-    func run() async throws {
-      query.print(
-        try await ValidatorView.selected(validator, of: query.read(RequestPath("validators"))), ValidatorView.status)
     }
   }
 

@@ -24,8 +24,9 @@ struct StatusCommand: AsyncParsableCommand {
 
 enum StatusView {
   static func render(_ status: JSONValue, style: Style) -> String {
-    var warnings = MarketWarnings(status: status).render(style)
-    warnings += MeasuresInForce(status: status).having("kind", "margin").render(style)
+    let typed = try? status.decoded(as: StatusDocument.self)
+    var warnings = MarketWarnings(status: typed).render(style)
+    warnings += MeasuresInForce(status: typed).marginRaises.render(style)
     for warning in ["priceWarnings", "warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
@@ -60,7 +61,9 @@ enum StatusView {
     facts.add("market time", market(status))
     facts.add("protocol", version(status))
     facts.add("margin notice", status["marginNoticeEnd"]?.string.map { "new maintenance margin from \($0)" })
-    for notice in ChangeView.notices(status["notices"]) { facts.add("notice", TextTable.Cell(notice, .yellow)) }
+    for notice in ((try? status["notices"]?.decoded(as: [MarketChangeDocument].self)) ?? []).map(\.notice) {
+      facts.add("notice", TextTable.Cell(notice, .yellow))
+    }
     facts.add("build", status.text("build") == BuildKind.quick.rawValue ? "quick, not optimised" : nil)
     facts.add("uptime", status["uptimeSeconds"]?.integer.map(uptime))
     return warnings + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)

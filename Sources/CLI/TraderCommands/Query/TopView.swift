@@ -1,5 +1,6 @@
 // What `novation top` shows: the latest look at a node, rates between looks, and how they went.
 
+import APIModel
 import CommandKit
 import Platform
 import Primitives
@@ -38,8 +39,8 @@ struct TopView {
 
   func render(_ size: (rows: Int, columns: Int), style: Style) -> String {
     guard let look = looks.last else { return "" }
-    var text = MarketWarnings(status: look.status).render(style)
-    text += MeasuresInForce(status: look.status).having("kind", "margin").render(style)
+    var text = MarketWarnings(status: try? look.status.decoded(as: StatusDocument.self)).render(style)
+    text += MeasuresInForce(status: try? look.status.decoded(as: StatusDocument.self)).marginRaises.render(style)
     text += head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
     // Before the market's figures, which a short screen cuts off.
     for warning in ["warnings", "priceWarnings"].flatMap({ look.status[$0]?.array ?? [] }) {
