@@ -37,6 +37,8 @@ public struct WhatIfDocument: Codable, Sendable {
   public var positions: [Trade]?
   public var orders: [Order]?
   public var moves: [Move]?
+
+  public init() {}
 }
 
 public struct MarginAnswerDocument: Codable, Sendable {

@@ -43,6 +43,18 @@ package struct NodeAnswer<Document: Decodable> {
 
 extension NodeAnswer: Sendable where Document: Sendable {}
 
+/// Prints as the node wrote it.
+extension NodeAnswer: Encodable {
+  package func encode(to encoder: any Encoder) throws { try json.encode(to: encoder) }
+}
+
+extension ServerSentEvent {
+  /// Nil if its data is not of that type.
+  package func document<Document: Decodable>(_ type: Document.Type) -> Document? {
+    JSONText.parse(type, Array(data.utf8))
+  }
+}
+
 extension NodeAPI {
   /// The document at `path`, for a caller that may also print the node's JSON.
   package func answer<Document: Decodable>(_ type: Document.Type, at path: RequestPath, timeout: Duration)

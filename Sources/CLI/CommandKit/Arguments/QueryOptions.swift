@@ -55,7 +55,7 @@ package struct QueryOptions: ParsableArguments {
   ///
   /// - Parameter edit: For a command whose JSON is a part of the node's, or has more.
   package func print<Document>(
-    _ answer: NodeAnswer<Document>, json edit: (JSONValue) -> JSONValue, _ render: (Document, Style) -> String
+    _ answer: NodeAnswer<Document>, json edit: (JSONValue) -> some Encodable, _ render: (Document, Style) -> String
   ) {
     guard !json.json else { return Terminal.output.line(JSONText.render(edit(answer.json))) }
     let style = Terminal.output.style

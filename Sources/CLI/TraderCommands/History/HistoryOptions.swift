@@ -5,6 +5,7 @@ import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 struct HistoryOptions: ParsableArguments {
   @Argument(help: "Key name, address or account ID.") var account: String?
@@ -23,8 +24,10 @@ struct HistoryOptions: ParsableArguments {
     return try principal.account(socket: socket.socket, key: owner) ?? AccountID(owner)
   }
 
-  func read(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
-    try await socket.api.readHistory(path, timeout: timeout)
+  func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath, timeout: Duration) async throws
+    -> Document
+  {
+    try await socket.api.readHistory(type, at: path, timeout: timeout).document
   }
 }
 
@@ -52,17 +55,21 @@ struct PageOptions: ParsableArguments {
   }
 
   /// Where the next page begins, and what the node lacks.
-  static func footer(_ document: JSONValue, of rows: String, lacking: String? = nil, _ style: Style) -> String {
-    let next = document["next"]?.string.map { "older \(rows): --cursor \(printable($0))\n" } ?? ""
-    return next + incompleteness(of: document, lacking: lacking ?? rows, style)
+  static func footer(
+    next: String?, _ coverage: CoverageDocument?, of rows: String, lacking: String? = nil, _ style: Style
+  ) -> String {
+    let older = next.map { "older \(rows): --cursor \(printable($0))\n" } ?? ""
+    return older + (coverage?.warning(lacking: lacking ?? rows, style) ?? "")
   }
+}
+
+extension CoverageDocument {
+  /// Where the node's history starts.
+  var start: String { "height \(fromHeight), \(printable(HumanText.time(fromTime)))" }
 
   /// Empty if the node has the whole history.
-  static func incompleteness(of document: JSONValue, lacking: String, _ style: Style) -> String {
-    guard let coverage = document["coverage"], coverage["complete"] == false else { return "" }
-    return style(.yellow, "incomplete:")
-      + " this node lacks \(lacking) before height \(printable(coverage.text("fromHeight"))), "
-      + "\(printable(HumanText.time(coverage.text("fromTime"))))\n"
+  func warning(lacking rows: String, _ style: Style) -> String {
+    complete ? "" : style(.yellow, "incomplete:") + " this node lacks \(rows) before \(start)\n"
   }
 }
 

@@ -5,6 +5,7 @@ import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 struct OrderHistoryCommand: AsyncParsableCommand {
   enum State: String, WordArgument { case waiting, open, filled, cancelled, expired, rejected }
@@ -46,54 +47,60 @@ struct OrderHistoryCommand: AsyncParsableCommand {
       .with("instrument", instrument).with("underlying", underlying).with("expiry", expiry).with("kind", kind)
       .with("state", state.isEmpty ? nil : state.map(\.rawValue).joined(separator: ","))
       .with("since", from.map { ISO8601.format($0.value.time) }).with("until", to.map { ISO8601.format($0.value.end) })
-    var orders: [JSONValue] = []
-    var members: [String: JSONValue] = [:]
-    var next: String? = cursor
-    let progress: Progress = Progress("reading orders")
-    repeat {
-      let page: RequestPath = path.with("limit", String(min(Self.pageMax, limit - orders.count))).with("cursor", next)
-      members = try await options.read(page, timeout: timeout.timeout.duration).object ?? [:]
-      orders += members["orders"]?.array ?? []
-      next = members["next"]?.string
-      progress.update("\(orders.count) found")
-    } while next != nil && orders.count < limit
-    progress.finish()
-    members["orders"] = .array(orders)
-    guard !json.json else { return Terminal.output.line(JSONText.render(JSONValue.object(members))) }
-    Terminal.output.show(Self.render(.object(members), Terminal.output.style))
+    let history = try await read(path)
+    guard !json.json else { return Terminal.output.line(JSONText.render(history)) }
+    Terminal.output.show(Self.render(history, Terminal.output.style))
   }
 
-  private static func render(_ document: JSONValue, _ style: Style) -> String {
-    let orders: [JSONValue] = document["orders"]?.array ?? []
-    var text: String = orders.isEmpty ? "no orders\n" : ""
+  /// The last page that is needed, with the orders of all pages.
+  private func read(_ path: RequestPath) async throws -> OrderHistoryDocument {
+    let progress = Progress("reading orders")
+    defer { progress.finish() }
+    var orders: [AccountOrderDocument] = []
+    var next = cursor
+    while true {
+      let rest = path.with("limit", String(min(Self.pageMax, limit - orders.count))).with("cursor", next)
+      var page = try await options.read(OrderHistoryDocument.self, at: rest, timeout: timeout.timeout.duration)
+      orders += page.orders
+      next = page.next
+      progress.update("\(orders.count) found")
+      if next == nil || orders.count >= limit {
+        page.orders = orders
+        return page
+      }
+    }
+  }
+
+  private static func render(_ history: OrderHistoryDocument, _ style: Style) -> String {
+    var text = history.orders.isEmpty ? "no orders\n" : ""
     // One table for each day leaves room for the instrument's name.
-    var rest: ArraySlice<JSONValue> = orders[...]
-    while let day = rest.first?.text("placed").prefix(10) {
-      let ofDay: ArraySlice<JSONValue> = rest.prefix { $0.text("placed").hasPrefix(day) }
+    var rest = history.orders[...]
+    while let day = rest.first?.placed.prefix(10) {
+      let ofDay = rest.prefix { $0.placed.hasPrefix(day) }
       rest = rest.dropFirst(ofDay.count)
       text +=
         style(.bold, printable(String(day))) + "\n" + table(ofDay).render(style: style) + (rest.isEmpty ? "" : "\n")
     }
-    return text + PageOptions.footer(document, of: "orders", lacking: "orders that closed", style)
+    return text
+      + PageOptions.footer(next: history.next, history.coverage, of: "orders", lacking: "orders that closed", style)
   }
 
-  private static func table(_ orders: ArraySlice<JSONValue>) -> TextTable {
+  private static func table(_ orders: ArraySlice<AccountOrderDocument>) -> TextTable {
     var table: TextTable = TextTable([
       .init("TIME"), .init("ORDER", priority: .high), .init("INSTRUMENT", priority: .high), .init("SIDE"),
       .init("PRICE", .exactMoney), .init("FILLED", .right), .init("STATE", priority: .high),
       .init("FEE", .money, priority: .optional), .init("REASON", priority: .low),
     ])
     for order in orders {
-      let hasFills: Bool = Decimal.parse(order.text("filled"), scale: Decimal.quantityScale) != 0
+      let hasFills = Decimal.parse(order.filled, scale: Decimal.quantityScale) != 0
       // Why the engine ended or placed it.
-      let isObvious: Bool = ["requested", "timeInForce"].contains(order.text("reason"))
-      let note: String = order.text("origin") == "liquidation" ? "liquidation" : isObvious ? "" : order.text("reason")
+      let isObvious = ["requested", "timeInForce"].contains(order.reason)
+      let note = order.origin == "liquidation" ? "liquidation" : isObvious ? nil : order.reason
       table.add([
-        .init(String(order.text("placed").dropFirst(11).prefix(8))), .init(order.text("id")),
-        .init(order.text("instrument")), .init(order.text("side"), order.text("side") == "buy" ? .green : .red),
-        .init(order.shownPrice), .init("\(order.amount("filled"))/\(order.amount("quantity"))"),
-        .init(order.text("state")), .init(hasFills ? order.cents("fee") : ""),
-        .init(note),
+        .init(HumanText.timeOfDay(order.placed)), .init(order.id), .init(order.instrument),
+        .init(order.side ?? "", order.side == "buy" ? .green : .red), .init(decimal: order.shownPrice),
+        .init("\(HumanText.decimal(order.filled))/\(HumanText.decimal(order.quantity))"), .init(order.state),
+        .init(hasFills ? HumanText.cents(order.fee ?? "") : ""), .init(note ?? ""),
       ])
     }
     return table
@@ -109,32 +116,30 @@ struct OrderShowCommand: AsyncParsableCommand {
   @OptionGroup var query: QueryOptions
 
   func run() async throws {
-    query.print(try await query.readHistory(RequestPath("orders", String(id), "history"))) { document, style in
-      let order = document["order"] ?? .null
-      var facts = Facts()
-      for (label, text) in [
-        ("order", order.text("id")), ("client ID", order.text("clientId")), ("account", order.text("account")),
-        ("instrument", order.text("instrument")), ("side", order.text("side")), ("state", order.text("state")),
-        ("reason", order.text("reason")), ("limit", style.money(order.amount("price"), isExact: true)),
-        ("filled", "\(order.amount("filled")) of \(order.amount("quantity"))"),
-        ("average price", style.money(order.amount("averagePrice"))), ("fee", style.money(order.amount("fee"))),
-        ("placed", HumanText.time(order.text("placed"))), ("last change", HumanText.time(order.text("time"))),
-      ] where !text.isEmpty { facts.add(label, printable(text)) }
-      return facts.render(style: style)
-    }
+    let answer = try await query.readHistory(OrderLookupDocument.self, at: RequestPath("orders", String(id), "history"))
+    query.print(answer) { Self.render($0.order, $1) }
+  }
+
+  private static func render(_ order: AccountOrderDocument, _ style: Style) -> String {
+    var facts = Facts()
+    facts.add("order", order.id)
+    facts.add("client ID", order.clientId)
+    facts.add("account", order.account)
+    facts.add("instrument", order.instrument)
+    facts.add("side", order.side)
+    facts.add("state", order.state)
+    facts.add("reason", order.reason)
+    facts.add("limit", order.price.map { style.money(HumanText.decimal($0), isExact: true) })
+    facts.add("filled", "\(HumanText.decimal(order.filled)) of \(HumanText.decimal(order.quantity))")
+    facts.add("average price", order.averagePrice.map { style.money(HumanText.decimal($0)) })
+    facts.add("fee", order.fee.map { style.money(HumanText.decimal($0)) })
+    facts.add("placed", HumanText.time(order.placed))
+    facts.add("last change", HumanText.time(order.time))
+    return facts.render(style: style)
   }
 }
 
-extension JSONValue {
-  /// A decimal member without trailing zeros.
-  func amount(_ key: String) -> String { HumanText.decimal(text(key)) }
-
-  /// An amount of money, rounded half away from zero.
-  func cents(_ key: String) -> String {
-    guard let micros = Decimal.parse(text(key), scale: Decimal.moneyScale) else { return text(key) }
-    return Decimal.format(micros.saturatingAdding(micros.signum() * 5_000) / 10_000, scale: 2)
-  }
-
-  /// Of an order: the average price once it has closed with fills, and otherwise its limit.
-  var shownPrice: String { amount(text("state") == "open" || text("averagePrice").isEmpty ? "price" : "averagePrice") }
+extension AccountOrderDocument {
+  /// The average price once it has closed with fills, and otherwise its limit.
+  var shownPrice: String? { state == "open" ? price : averagePrice ?? price }
 }

@@ -5,6 +5,7 @@ import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 struct OrderWatchCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -41,46 +42,45 @@ struct OrderWatchCommand: AsyncParsableCommand {
       if failure?.message != reported { Terminal.error.line(failure.map { "retrying: \($0.message)" } ?? "watching") }
       reported = failure?.message
     } take: { event in
-      guard var members = JSONText.parse(JSONValue.self, Array(event.data.utf8))?.object else { return true }
-      if json {
-        members["event"] = .string(event.event ?? "")
-        members["eventId"] = .string(event.id ?? "")
-        Terminal.output.line(JSONText.render(JSONValue.object(members), pretty: false))
-      } else {
-        let line = event.event == "fill" ? Self.line(ofFill: .object(members)) : Self.line(ofOrder: .object(members))
-        Terminal.output.show(line + "\n")
-      }
+      guard let line = json ? Self.json(of: event) : Self.line(of: event) else { return true }
+      if json { Terminal.output.line(line) } else { Terminal.output.show(printable(line) + "\n") }
       shown += 1
       return shown < count ?? .max && !Terminal.isOutputOver
     }
   }
 
-  private static func line(ofFill fill: JSONValue) -> String {
-    let kind = fill.text("kind") == "trade" ? "fill" : fill.text("kind")
-    return line(fill, order: fill.text("order"), state: kind, notes: ["fee \(fill.amount("fee"))"])
+  private static func json(of event: ServerSentEvent) -> String? {
+    let names = ["event": event.event ?? "", "eventId": event.id ?? ""]
+    return event.document(JSONValue.self).map { JSONText.render($0.merging(names), pretty: false) }
   }
 
-  private static func line(ofOrder order: JSONValue) -> String {
-    line(order, order: order.text("id"), state: order.text("state"), notes: notes(order))
+  private static func line(of event: ServerSentEvent) -> String? {
+    event.event == "fill"
+      ? event.document(AccountFillDocument.self).map(line(ofFill:))
+      : event.document(AccountOrderDocument.self).map(line(ofOrder:))
   }
 
-  private static func line(_ event: JSONValue, order: String, state: String, notes: [String]) -> String {
-    let price: String = event.shownPrice.isEmpty ? "" : "at \(event.shownPrice)"
-    let words: [String] = [
-      String(event.text("time").dropFirst(11).prefix(8)), order.isEmpty ? "" : "#\(order)", state, event.text("side"),
-      event.amount("quantity"), event.text("instrument"), price,
+  private static func line(ofFill fill: AccountFillDocument) -> String {
+    let words = [
+      HumanText.timeOfDay(fill.time), fill.order.map { "#\($0)" }, fill.kind == "trade" ? "fill" : fill.kind, fill.side,
+      HumanText.decimal(fill.quantity), fill.instrument, "at \(HumanText.decimal(fill.price))",
     ]
-    return printable(([words.filter { !$0.isEmpty }.joined(separator: " ")] + notes).joined(separator: ", "))
+    return line(words, notes: ["fee \(HumanText.decimal(fill.fee))"])
   }
 
-  private static func notes(_ order: JSONValue) -> [String] {
-    var notes: [String] = (order["changes"]?.array ?? []).compactMap(\.string).filter {
-      $0 == "amended" || $0 == "triggered"
-    }
-    if order.text("state") != "filled", order.amount("filled") != "0" {
-      notes.append("\(order.amount("filled")) filled")
-    }
-    if !["", "requested"].contains(order.text("reason")) { notes.append(order.text("reason")) }
-    return notes
+  private static func line(ofOrder order: AccountOrderDocument) -> String {
+    let words = [
+      HumanText.timeOfDay(order.time), "#\(order.id)", order.state, order.side, HumanText.decimal(order.quantity),
+      order.instrument, order.shownPrice.map { "at \(HumanText.decimal($0))" },
+    ]
+    var notes = (order.changes ?? []).filter { $0 == "amended" || $0 == "triggered" }
+    let filled = HumanText.decimal(order.filled)
+    if order.state != "filled", filled != "0" { notes.append("\(filled) filled") }
+    if let reason = order.reason, reason != "requested" { notes.append(reason) }
+    return line(words, notes: notes)
+  }
+
+  private static func line(_ words: [String?], notes: [String]) -> String {
+    ([words.compactMap { $0 }.joined(separator: " ")] + notes).joined(separator: ", ")
   }
 }

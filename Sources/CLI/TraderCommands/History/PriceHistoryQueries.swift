@@ -6,6 +6,7 @@ import CommandKit
 import History
 import Platform
 import Primitives
+import Server
 
 extension CandleInterval: ExpressibleByArgument {}
 
@@ -23,15 +24,20 @@ struct CandlesQuery: AsyncParsableCommand {
 
   func run() async throws {
     let path = page.narrow(RequestPath("candles", name).with("interval", interval.rawValue))
-    query.print(try await query.readHistory(path)) { document, style in
-      let (candles, keys) = (document["candles"]?.array ?? [], ["open", "high", "low", "close", "volume"])
-      var table = TextTable([.init("TIME")] + keys.map { .init($0.uppercased(), $0 == "volume" ? .decimal : .money) })
-      for candle in candles {
-        table.add([.init(HumanText.time(candle.text("time")))] + keys.map { .init(candle.amount($0)) })
-      }
-      return (candles.isEmpty ? "no candles\n" : table.render(style: style))
-        + PageOptions.footer(document, of: "candles", style)
+    query.print(try await query.readHistory(CandlesDocument.self, at: path), Self.render)
+  }
+
+  private static func render(_ page: CandlesDocument, _ style: Style) -> String {
+    var table = TextTable([
+      .init("TIME"), .init("OPEN", .money), .init("HIGH", .money), .init("LOW", .money), .init("CLOSE", .money),
+      .init("VOLUME", .decimal),
+    ])
+    for candle in page.candles {
+      let figures = [candle.open, candle.high, candle.low, candle.close, candle.volume]
+      table.add([.init(HumanText.time(candle.time))] + figures.map { .init(decimal: $0) })
     }
+    return (page.candles.isEmpty ? "no candles\n" : table.render(style: style))
+      + PageOptions.footer(next: page.next, page.coverage, of: "candles", style)
   }
 }
 
@@ -43,26 +49,26 @@ struct TickerQuery: AsyncParsableCommand {
   @OptionGroup var query: QueryOptions
 
   func run() async throws {
-    query.print(try await query.readHistory(RequestPath("ticker", name))) { ticker, style in
-      var facts = Facts(showsCents: true)
-      facts.add("name", printable(ticker.text("name")))
-      for (label, key) in [
-        ("last", "last"), ("24h change", "change"), ("24h open", "open"), ("24h high", "high"), ("24h low", "low"),
-        ("24h volume", "volume"), ("24h turnover", "turnover"), ("24h trades", "trades"), ("best bid", "bestBid"),
-        ("best ask", "bestAsk"), ("mark", "markPrice"),
-      ] where !ticker.text(key).isEmpty {
-        if ["volume", "trades"].contains(key) {
-          facts.add(label, ticker.amount(key))
-        } else {
-          facts.add(label, money: ticker.amount(key))
-        }
-      }
-      let (known, from) = (
-        ISO8601.parse(ticker["coverage"]?.text("fromTime") ?? ""), ISO8601.parse(ticker.text("from"))
-      )
-      return facts.render(style: style)
-        + (known ?? 0 > from ?? 0 ? PageOptions.incompleteness(of: ticker, lacking: "prices", style) : "")
-    }
+    query.print(try await query.readHistory(TickerDocument.self, at: RequestPath("ticker", name)), Self.render)
+  }
+
+  private static func render(_ ticker: TickerDocument, _ style: Style) -> String {
+    var facts = Facts(showsCents: true)
+    func add(_ name: String, money: String?) { facts.add(name, money: money.map(HumanText.decimal)) }
+    facts.add("name", ticker.name)
+    add("last", money: ticker.last)
+    add("24h change", money: ticker.change)
+    add("24h open", money: ticker.open)
+    add("24h high", money: ticker.high)
+    add("24h low", money: ticker.low)
+    facts.add("24h volume", HumanText.decimal(ticker.volume))
+    add("24h turnover", money: ticker.turnover)
+    facts.add("24h trades", String(ticker.trades))
+    add("best bid", money: ticker.bestBid)
+    add("best ask", money: ticker.bestAsk)
+    add("mark", money: ticker.markPrice)
+    let startsLate = ISO8601.parse(ticker.coverage.fromTime) ?? 0 > ISO8601.parse(ticker.from) ?? 0
+    return facts.render(style: style) + (startsLate ? ticker.coverage.warning(lacking: "prices", style) : "")
   }
 }
 
@@ -75,19 +81,21 @@ struct SettlementQuery: AsyncParsableCommand {
   @OptionGroup var query: QueryOptions
 
   func run() async throws {
-    query.print(try await query.readHistory(page.narrow(RequestPath("settlements", name)))) { document, style in
-      let settlements = document["settlements"]?.array ?? []
-      var table = TextTable([
-        .init("EXPIRY"), .init("PRICE", .exactMoney), .init("POSITIONS", .right), .init("HEIGHT", .right),
+    let path = page.narrow(RequestPath("settlements", name))
+    query.print(try await query.readHistory(SettlementsDocument.self, at: path), Self.render)
+  }
+
+  private static func render(_ page: SettlementsDocument, _ style: Style) -> String {
+    var table = TextTable([
+      .init("EXPIRY"), .init("PRICE", .exactMoney), .init("POSITIONS", .right), .init("HEIGHT", .right),
+    ])
+    for row in page.settlements {
+      table.add([
+        .init(HumanText.time(row.expiry)), .init(decimal: row.price), .init(number: row.positions),
+        .init(number: row.height),
       ])
-      for row in settlements {
-        table.add([
-          .init(HumanText.time(row.text("expiry"))), .init(row.amount("price")), .init(row.text("positions")),
-          .init(row.text("height")),
-        ])
-      }
-      return (settlements.isEmpty ? "no settlements\n" : table.render(style: style))
-        + PageOptions.footer(document, of: "settlements", style)
     }
+    return (page.settlements.isEmpty ? "no settlements\n" : table.render(style: style))
+      + PageOptions.footer(next: page.next, page.coverage, of: "settlements", style)
   }
 }

@@ -5,6 +5,7 @@ import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 struct ProfitCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -22,63 +23,82 @@ struct ProfitCommand: AsyncParsableCommand {
 
   func run() async throws {
     let path: RequestPath = RequestPath("accounts", try options.accountID().hex, "pnl")
-    var members: [String: JSONValue] = try await options.read(path, timeout: timeout.timeout.duration).object ?? [:]
-    var positions: [JSONValue] = members["positions"]?.array ?? []
-    var next: String? = members["next"]?.string
-    members["next"] = nil
-    let listed: Set<String> = Set(positions.map { $0.text("instrument") })
+    let first = try await options.read(ProfitDocument.self, at: path, timeout: timeout.timeout.duration)
+    var positions = first.positions.filter { !open || HumanText.decimal($0.quantity) != "0" }
+    let listed = Set(positions.map(\.instrument))
+    var next = first.next
     while !open, let cursor = next {
-      let page: JSONValue = try await options.read(path.with("cursor", cursor), timeout: timeout.timeout.duration)
+      let rest = path.with("cursor", cursor)
+      let page = try await options.read(ProfitDocument.self, at: rest, timeout: timeout.timeout.duration)
       // A position may have closed since the first page.
-      positions += (page["positions"]?.array ?? []).filter { !listed.contains($0.text("instrument")) }
-      next = page["next"]?.string
+      positions += page.positions.filter { !listed.contains($0.instrument) }
+      next = page.next
     }
-    members["positions"] = .array(positions.filter { !open || $0.amount("quantity") != "0" })
-    guard !json.json else { return Terminal.output.line(JSONText.render(JSONValue.object(members))) }
-    Terminal.output.show(Self.render(.object(members), Terminal.output.style))
+    let report = ProfitReport(
+      account: first.account, positions: positions, totals: first.totals, reconciliation: first.reconciliation,
+      coverage: first.coverage, height: first.height, stateRoot: first.stateRoot, consistency: first.consistency)
+    guard !json.json else { return Terminal.output.line(JSONText.render(report)) }
+    Terminal.output.show(report.render(Terminal.output.style))
+  }
+}
+
+/// The first page of a `ProfitDocument`, with the positions of all pages.
+private struct ProfitReport: Encodable {
+  let account: String
+  let positions: [ProfitDocument.Position]
+  let totals: ProfitDocument.Totals
+  let reconciliation: ProfitDocument.Reconciliation
+  let coverage: CoverageDocument
+  let height: UInt64
+  let stateRoot: String
+  let consistency: String
+
+  func render(_ style: Style) -> String {
+    var text = results.render(style: style) + "\n" + equity.render(style: style)
+    if !coverage.complete {
+      text +=
+        style(.yellow, "incomplete:")
+        + " realised P&L and fees count from \(coverage.start); this node lacks earlier blocks\n"
+    }
+    return text + style(.dim, "at height \(height), \(printable(consistency))") + "\n"
   }
 
-  private static func render(_ document: JSONValue, _ style: Style) -> String {
-    var table: TextTable = TextTable([
+  private var results: TextTable {
+    var table = TextTable([
       .init("INSTRUMENT", priority: .high), .init("QUANTITY", .decimal), .init("REALISED", .money),
       .init("UNREALISED", .money), .init("FEES", .money), .init("NET", .money, priority: .high),
     ])
-    for position in document["positions"]?.array ?? [] {
-      table.add([.init(position.text("instrument")), .init(position.amount("quantity"))] + results(position))
+    for row in positions {
+      table.add(
+        [.init(row.instrument), .init(decimal: row.quantity)]
+          + Self.cells([row.realised, row.unrealised, row.fees], net: row.net))
     }
-    let totals: JSONValue = document["totals"] ?? .null
-    if totals.amount("liquidation") != "0" {
-      table.add(["liquidation, defaults", "", "", "", "", .init(totals.cents("liquidation"))])
+    if HumanText.decimal(totals.liquidation) != "0" {
+      table.add(["liquidation, defaults", "", "", "", "", .init(HumanText.cents(totals.liquidation))])
     }
-    table.add([.init("total", .bold), ""] + results(totals))
-    var text: String = table.render(style: style) + "\n" + reconciliation(document).render(style: style)
-    if let coverage = document["coverage"], coverage["complete"] == false {
-      text +=
-        style(.yellow, "incomplete:") + " realised P&L and fees count from height \(coverage.text("fromHeight")), "
-        + "\(printable(HumanText.time(coverage.text("fromTime")))); this node lacks earlier blocks\n"
-    }
-    return text + style(.dim, "at height \(document.text("height")), \(printable(document.text("consistency")))") + "\n"
+    table.add(
+      [.init("total", .bold), ""] + Self.cells([totals.realised, totals.unrealised, totals.fees], net: totals.net))
+    return table
   }
 
-  private static func results(_ row: JSONValue) -> [TextTable.Cell] {
-    let net: String = row.cents("net")
-    return ["realised", "unrealised", "fees"].map { TextTable.Cell(row.cents($0)) }
+  private static func cells(_ parts: [String], net: String) -> [TextTable.Cell] {
+    let net = HumanText.cents(net)
+    return parts.map { TextTable.Cell(HumanText.cents($0)) }
       + [TextTable.Cell(net, net == "0.00" ? nil : net.hasPrefix("-") ? .red : .green)]
   }
 
-  private static func reconciliation(_ document: JSONValue) -> TextTable {
-    let parts: JSONValue = document["reconciliation"] ?? .null
-    let flows: [(key: String, title: String)] = [
-      ("deposits", "deposits less withdrawals"), ("transfers", "transfers"),
-      ("collateral", "default fund and bond"),
+  private var equity: TextTable {
+    let flows = [
+      ("deposits less withdrawals", reconciliation.deposits), ("transfers", reconciliation.transfers),
+      ("default fund and bond", reconciliation.collateral),
     ]
-    var table: TextTable = TextTable([.init("EQUITY"), .init("USD", .money)])
-    table.add(["opening balance", .init(parts.cents("opening"))])
-    for flow in flows where parts.amount(flow.key) != "0" {
-      table.add([.init(flow.title), .init(parts.cents(flow.key))])
+    var table = TextTable([.init("EQUITY"), .init("USD", .money)])
+    table.add(["opening balance", .init(HumanText.cents(reconciliation.opening))])
+    for (title, amount) in flows where HumanText.decimal(amount) != "0" {
+      table.add([.init(title), .init(HumanText.cents(amount))])
     }
-    table.add(["net P&L", .init(document["totals"]?.cents("net") ?? "")])
-    table.add([.init("equity", .bold), .init(parts.cents("equity"), .bold)])
+    table.add(["net P&L", .init(HumanText.cents(totals.net))])
+    table.add([.init("equity", .bold), .init(HumanText.cents(reconciliation.equity), .bold)])
     return table
   }
 }

@@ -1,5 +1,6 @@
 // `novation private`: the command group, and the commands that only read.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -19,7 +20,7 @@ struct PrivateCommand: AsyncParsableCommand {
         novation private prove 0 --key bob
       """,
     groupedSubcommands: [
-      CommandGroup(name: "Public", subcommands: [List.self, Status.self]),
+      CommandGroup(name: "Public", subcommands: [Status.self]),
       CommandGroup(
         name: "Client", subcommands: [Deposit.self, Sign.self, Check.self, Withdraw.self, Notice.self, Claim.self]),
       CommandGroup(
@@ -28,16 +29,6 @@ struct PrivateCommand: AsyncParsableCommand {
       CommandGroup(name: "Listing authority", subcommands: [Create.self]),
     ])
 
-  struct List: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "list", abstract: "List the private books.")
-    @OptionGroup var query: QueryOptions
-
-    func run() async throws {
-      query.print(try await query.read(RequestPath("private-books")), PrivateBookQueryView.list)
-    }
-  }
-
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "status", abstract: "Show a book's series, seats, totals and last batch.")
@@ -45,7 +36,8 @@ struct PrivateCommand: AsyncParsableCommand {
     @OptionGroup var query: QueryOptions
 
     func run() async throws {
-      query.print(try await query.read(RequestPath("private-books", String(book.number))), PrivateBookQueryView.book)
+      let path = RequestPath("private-books", String(book.number))
+      try await query.show(PrivateBookDocument.self, at: path, PrivateBookQueryView.book)
     }
   }
 }

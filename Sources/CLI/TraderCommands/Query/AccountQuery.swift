@@ -6,6 +6,7 @@ import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 struct AccountQuery: AsyncParsableCommand {
   enum Order: String, WordArgument {
@@ -46,15 +47,17 @@ struct AccountQuery: AsyncParsableCommand {
   func run() async throws {
     guard let account else {
       let path = RequestPath("accounts").with("sort", sort.map { "\($0)" }).with("limit", limit.map { String($0) })
-      let page = try await Progress.awaitingNode("accounts") { try await query.read(path.with("cursor", cursor)) }
+      let page = try await Progress.awaitingNode("accounts") {
+        try await query.read(AccountListDocument.self, at: path.with("cursor", cursor))
+      }
       return query.print(page, Self.list)
     }
     // People send money to the address, so it is not taken from the node.
     let id = try KeyLocator(socket: query.socket.socket).account(account)
     guard !refresh.watch else { return try await watch(id) }
-    var members = try await query.account(id.hex).object ?? [:]
-    members["address"] = .string(id.address)
-    try query.print(.object(members), as: AccountDocument.self) { AccountView.render($0, address: id.address, $1) }
+    query.print(try await query.account(id.hex), json: { $0.merging(["address": id.address]) }) {
+      AccountView.render($0, address: id.address, $1)
+    }
   }
 
   private func watch(_ id: AccountID) async throws {
@@ -79,21 +82,21 @@ struct AccountQuery: AsyncParsableCommand {
     }
   }
 
-  private static func list(_ page: JSONValue, _ style: Style) -> String {
-    let amounts = ["balance", "equity", "initial", "maintenance"]
-    let figures: [TextTable.Column] = amounts.map { .init($0.uppercased(), .money) }
-    var table = TextTable([.init("ADDRESS"), .init("MARGIN USE", .right, priority: .high)] + figures)
-    for row in page["accounts"]?.array ?? [] {
-      let use = TextTable.Cell(percentage(row.text("marginUse")), row.text("excess").hasPrefix("-") ? .red : nil)
-      let cells: [TextTable.Cell] = amounts.map { .init(HumanText.decimal(row.text($0))) }
-      table.add([.init(row.text("address")), use] + cells)
+  private static func list(_ page: AccountListDocument, _ style: Style) -> String {
+    var table = TextTable([
+      .init("ADDRESS"), .init("MARGIN USE", .right, priority: .high), .init("BALANCE", .money), .init("EQUITY", .money),
+      .init("INITIAL", .money), .init("MAINTENANCE", .money),
+    ])
+    for row in page.accounts {
+      let use = TextTable.Cell(percentage(row.marginUse), row.excess.hasPrefix("-") ? .red : nil)
+      let amounts = [row.balance, row.equity, row.initial, row.maintenance]
+      table.add([.init(row.address), use] + amounts.map { .init(decimal: $0) })
     }
-    return table.render(style: style)
-      + (page["next"]?.string.map { "more accounts: --cursor \(printable($0))\n" } ?? "")
+    return table.render(style: style) + (page.next.map { "more accounts: --cursor \(printable($0))\n" } ?? "")
   }
 
-  private static func percentage(_ use: String) -> String {
-    guard let millionths = Decimal.parse(use, scale: 6) else { return "no equity" }
+  private static func percentage(_ use: String?) -> String {
+    guard let use, let millionths = Decimal.parse(use, scale: 6) else { return "no equity" }
     return Decimal.format(millionths / 100, scale: 2) + "%"
   }
 }

@@ -1,12 +1,13 @@
 // Withdrawals and rules of listing as people read them.
 
+import APIModel
 import Client
 import CommandKit
 import Platform
 import Primitives
 
 extension MarketView {
-  static func withdrawals(_ withdrawals: [JSONValue], _ style: Style) -> String {
+  static func withdrawals(_ withdrawals: [WithdrawalDocument], _ style: Style) -> String {
     guard !withdrawals.isEmpty else { return "no open withdrawals\n" }
     var table = TextTable([
       .init("WITHDRAWAL", .right), .init("USD", .exactMoney), .init("DESTINATION"), .init("SOURCE"),
@@ -15,14 +16,12 @@ extension MarketView {
       .init("ACCOUNT"),
     ])
     for entry in withdrawals {
-      let isAuthorised = entry["authorised"]?.bool == true
-      let isHeld = !isAuthorised && entry["payableUntil"]?.string == nil
+      let isHeld = !entry.authorised && entry.payableUntil == nil
       table.add([
-        .init(entry.text("withdrawal")), .init(HumanText.decimal(entry.text("amount"))),
-        .init(printable(destination(Hex.decode(entry.text("destination")) ?? []))),
-        .init(entry["sourceName"]?.string ?? "custodian"),
-        .init(isHeld ? "once reconciled" : HumanText.time(entry.text("payableFrom")), isAuthorised ? .green : .yellow),
-        .init(entry["payableUntil"]?.string.map(HumanText.time) ?? ""), .init(entry.text("account")),
+        .init(number: entry.withdrawal), .init(decimal: entry.amount),
+        .init(destination(Hex.decode(entry.destination) ?? [])), .init(entry.sourceName ?? "custodian"),
+        .init(isHeld ? "once reconciled" : HumanText.time(entry.payableFrom), entry.authorised ? .green : .yellow),
+        .init(HumanText.time(entry.payableUntil ?? "")), .init(entry.account),
       ])
     }
     return table.render(style: style)
@@ -33,8 +32,8 @@ extension MarketView {
     DestinationCipher.isEncrypted(bytes) ? "(encrypted)" : String(validating: bytes, as: UTF8.self) ?? Hex.encode(bytes)
   }
 
-  static func listingRules(_ document: JSONValue, _ style: Style) -> String {
-    let rules = document["rules"]?.array ?? []
+  static func listingRules(_ document: ListingRulesDocument, _ style: Style) -> String {
+    let rules = document.rules
     guard !rules.isEmpty else { return "no listing rules: instruments are listed manually\n" }
     var table = TextTable([
       .init("UNDERLYING"), .init("DAYS", .right), .init("WEEKS", .right), .init("MONTHS", .right),
@@ -42,12 +41,11 @@ extension MarketView {
       .init("FUTURES"), .init("LIMIT", .right),
     ])
     for rule in rules {
-      let numbers = ["days", "weeks", "months", "quarters", "hour", "strikes", "stepPpm"].map {
-        TextTable.Cell(rule.text($0))
-      }
-      let hasFutures = rule.text("futureLot").contains { ("1"..."9").contains($0) }
+      let hasFutures = rule.futureLot.contains { ("1"..."9").contains($0) }
+      let numbers = [rule.days, rule.weeks, rule.months, rule.quarters, rule.hour, rule.strikes]
       table.add(
-        [.init(rule.text("underlying"))] + numbers + [.init(hasFutures ? "yes" : "no"), .init(rule.text("limit"))])
+        [.init(rule.underlying)] + numbers.map { .init(number: $0) }
+          + [.init(number: rule.stepPpm), .init(hasFutures ? "yes" : "no"), .init(number: rule.limit)])
     }
     return table.render(style: style)
   }

@@ -1,11 +1,13 @@
 // `novation export trades|settlements|fees|statement|interchain`: CSV or JSON of what the ledger holds.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -23,28 +25,31 @@ struct ExportCommand: AsyncParsableCommand {
       commandName: "trades", abstract: "Export trades, one row per trade with both sides.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns = [
-        "height", "time", "sequence", "trade", "instrument", "price", "quantity", "takerSide", "taker", "maker",
-        "takerOrder", "makerOrder", "takerFee", "makerFee", "combo",
-      ]
       let account = try options.accountID
       // Both sides of a trade follow each other.
-      var taker: JSONValue?
-      try await options.run("trades", types: ["trade"], account: nil, columns) { event in
-        guard event.text("role") == "maker", let first = taker else {
+      var taker: EventDocument?
+      try await options.run("trades", types: ["trade"], account: nil, Self.columns) { event in
+        guard event.role == "maker", let first = taker else {
           taker = event
           return nil
         }
         taker = nil
-        guard account == nil || [first.text("account"), event.text("account")].contains(account) else { return nil }
-        let quantity = first.text("quantity")
-        let sells = quantity.hasPrefix("-")
-        return [
-          first["height"], first["time"], first["sequence"], first["trade"], first["instrument"], first["price"],
-          .string(sells ? String(quantity.dropFirst()) : quantity), sells ? "sell" : "buy", first["account"],
-          event["account"], first["order"], event["order"], first["fee"], event["fee"], first["detail"],
-        ]
+        return account == nil || [first.account, event.account].contains(account) ? (first, event) : nil
       }
+    }
+
+    private static var columns: [ExportColumn<(taker: EventDocument, maker: EventDocument)>] {
+      func sells(_ side: EventDocument) -> Bool { side.quantity?.hasPrefix("-") == true }
+      return [
+        .number("height") { $0.taker.height }, .text("time") { $0.taker.time },
+        .number("sequence") { $0.taker.sequence }, .number("trade") { $0.taker.trade },
+        .text("instrument") { $0.taker.instrument }, .text("price") { $0.taker.price },
+        .text("quantity") { sells($0.taker) ? $0.taker.oppositeQuantity : $0.taker.quantity },
+        .text("takerSide") { sells($0.taker) ? "sell" : "buy" },
+        .text("taker") { $0.taker.account }, .text("maker") { $0.maker.account },
+        .text("takerOrder") { $0.taker.order }, .text("makerOrder") { $0.maker.order },
+        .text("takerFee") { $0.taker.fee }, .text("makerFee") { $0.maker.fee }, .text("combo") { $0.taker.detail },
+      ]
     }
   }
 
@@ -54,10 +59,12 @@ struct ExportCommand: AsyncParsableCommand {
       discussion: "The quantity is the position that was settled, negative for a short one.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns = ["height", "time", "sequence", "instrument", "price", "account", "quantity", "amount"]
-      try await options.run("settlements", types: ["settlement"], account: options.accountID, columns) { event in
-        columns.map { event[$0] }
-      }
+      let columns: [ExportColumn<EventDocument>] = [
+        .number("height", \.height), .text("time", \.time), .number("sequence", \.sequence),
+        .text("instrument", \.instrument), .text("price", \.price), .text("account", \.account),
+        .text("quantity", \.quantity), .text("amount", \.amount),
+      ]
+      try await options.run("settlements", types: ["settlement"], account: options.accountID, columns) { $0 }
     }
   }
 
@@ -66,10 +73,12 @@ struct ExportCommand: AsyncParsableCommand {
       commandName: "fees", abstract: "Export the fee for each side of each trade.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns = ["height", "time", "sequence", "trade", "instrument", "account", "role", "quantity", "fee"]
-      try await options.run("fees", types: ["trade"], account: options.accountID, columns) { event in
-        columns.map { event[$0] }
-      }
+      let columns: [ExportColumn<EventDocument>] = [
+        .number("height", \.height), .text("time", \.time), .number("sequence", \.sequence), .number("trade", \.trade),
+        .text("instrument", \.instrument), .text("account", \.account), .text("role", \.role),
+        .text("quantity", \.quantity), .text("fee", \.fee),
+      ]
+      try await options.run("fees", types: ["trade"], account: options.accountID, columns) { $0 }
     }
   }
 
@@ -79,12 +88,14 @@ struct ExportCommand: AsyncParsableCommand {
       discussion: "The cash and positions that they move are in the account's statement.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let common: [String] = ["height", "time", "sequence", "type"]
-      let own: [String] = ["subject", "number", "account", "amount", "detail", "reason"]
-      let types: [String] = InterchainEvent.Kind.allCases.map { "\($0)" }
-      try await options.run("interchain", types: types, account: options.accountID, common + own) { event in
-        common.map { event[$0] } + own.map { event["interchain"]?[$0] }
-      }
+      let columns: [ExportColumn<EventDocument>] = [
+        .number("height", \.height), .text("time", \.time), .number("sequence", \.sequence), .text("type", \.type),
+        .text("subject", \.interchain?.subject), .number("number", \.interchain?.number),
+        .text("account", \.interchain?.account), .text("amount", \.interchain?.amount),
+        .text("detail", \.interchain?.detail), .text("reason", \.interchain?.reason),
+      ]
+      let types = InterchainEvent.Kind.allCases.map { "\($0)" }
+      try await options.run("interchain", types: types, account: options.accountID, columns) { $0 }
     }
   }
 
@@ -104,47 +115,52 @@ struct ExportCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      let beforeBalance = ["height", "time", "sequence", "type", "instrument", "quantity", "price", "amount", "fee"]
-      let afterBalance = ["counterparty", "trade", "order", "detail"]
       // The balance is known now; what moved it since then leads back to every row.
       let account = try options.accountID ?? ""
       let present = try await options.socket.api.read(
-        RequestPath("accounts", account), timeout: options.timeout.timeout.duration)
-      guard var balance = Self.money(present["balances"]?["USD"]), let height = present["height"]?.integer else {
+        AccountDocument.self, at: RequestPath("accounts", account), timeout: options.timeout.timeout.duration)
+      guard var balance = Self.money(present.balances["USD"]) else {
         throw CommandFailure(
           .failed, "the node's response has no balance",
           hint: "check that the node and this program are the same version")
       }
-      var rows: [(event: JSONValue, balance: Amount)] = []
-      let last = try await options.read(types: [], account: account, through: UInt64(clamping: height)) {
-        rows.append((Self.withChangeOfPosition($0), 0))
-      }
+      var rows: [Row] = []
+      let last = try await options.read(types: [], account: account, through: present.height) { rows.append(($0, 0)) }
       for place in rows.indices.reversed() {
         rows[place].balance = balance
         let event = rows[place].event
-        let moved = Int128(Self.money(event["amount"]) ?? 0) - Int128(Self.money(event["fee"]) ?? 0)
+        let moved = Int128(Self.money(event.amount) ?? 0) - Int128(Self.money(event.fee) ?? 0)
         balance = Amount(clamping: Int128(balance) - moved)
       }
-      let sheet = ExportSheet("statement", beforeBalance + ["balance"] + afterBalance, isJSON: options.json.json)
-      for (event, balance) in rows where (event["height"]?.integer).map({ UInt64(clamping: $0) <= last }) ?? false {
-        let cash = JSONValue.string(Decimal.format(balance, scale: Decimal.moneyScale))
-        sheet.add(beforeBalance.map { event[$0] } + [cash] + afterBalance.map { event[$0] })
-      }
+      let sheet = ExportSheet("statement", Self.columns, isJSON: options.json.json)
+      for row in rows where row.event.height <= last { sheet.add(row) }
       sheet.end(through: last)
     }
 
-    /// A settlement's event has the position that it ends, and every other event the change of a position.
-    private static func withChangeOfPosition(_ event: JSONValue) -> JSONValue {
-      guard event["type"] == "settlement", var members = event.object else { return event }
-      let position = event.text("quantity")
-      members["quantity"] = .string(position.hasPrefix("-") ? String(position.dropFirst()) : "-" + position)
-      return .object(members)
+    private typealias Row = (event: EventDocument, balance: Amount)
+
+    private static var columns: [ExportColumn<Row>] {
+      [
+        .number("height") { $0.event.height }, .text("time") { $0.event.time },
+        .number("sequence") { $0.event.sequence }, .text("type") { $0.event.type },
+        .text("instrument") { $0.event.instrument },
+        // A settlement's event has the position that it ends, and every other event the change of a position.
+        .text("quantity") { $0.event.type == "settlement" ? $0.event.oppositeQuantity : $0.event.quantity },
+        .text("price") { $0.event.price }, .text("amount") { $0.event.amount }, .text("fee") { $0.event.fee },
+        .text("balance") { Decimal.format($0.balance, scale: Decimal.moneyScale) },
+        .text("counterparty") { $0.event.counterparty }, .number("trade") { $0.event.trade },
+        .text("order") { $0.event.order }, .text("detail") { $0.event.detail },
+      ]
     }
 
-    private static func money(_ value: JSONValue?) -> Amount? {
-      value?.string.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
+    private static func money(_ text: String?) -> Amount? {
+      text.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
     }
   }
+}
+
+extension EventDocument {
+  fileprivate var oppositeQuantity: String? { quantity.map { $0.hasPrefix("-") ? String($0.dropFirst()) : "-" + $0 } }
 }
 
 struct ExportOptions: ParsableArguments {
@@ -172,12 +188,12 @@ struct ExportOptions: ParsableArguments {
   }
 
   /// Prints a row for each event of which `row` makes one.
-  func run(
-    _ name: String, types: [String], account: String?, _ columns: [String], _ row: (JSONValue) -> [JSONValue?]?
+  func run<Row>(
+    _ name: String, types: [String], account: String?, _ columns: [ExportColumn<Row>], _ row: (EventDocument) -> Row?
   ) async throws {
     let sheet = ExportSheet(name, columns, isJSON: json.json)
     let last = try await read(types: types, account: account, through: nil) { event in
-      if let cells = row(event) { sheet.add(cells) }
+      if let row = row(event) { sheet.add(row) }
     }
     sheet.end(through: last)
   }
@@ -185,7 +201,7 @@ struct ExportOptions: ParsableArguments {
   /// Every event of what was asked for, and more of them `through` a height, for which it waits. Returns the last height of
   /// what was asked for.
   func read(
-    types: [String], account: String?, through end: UInt64?, _ take: (JSONValue) -> Void
+    types: [String], account: String?, through end: UInt64?, _ take: (EventDocument) -> Void
   ) async throws -> UInt64 {
     let range: ExportRange = try await ExportRange(
       from: self.from, to: self.to, api: socket.api, timeout: timeout.timeout.duration)
@@ -199,73 +215,27 @@ struct ExportOptions: ParsableArguments {
       let path = RequestPath("events").with("from", next.map { String($0) })
         .with("to", (end ?? to).map { String($0) })
         .with("account", account).with("types", types.isEmpty ? nil : types.joined(separator: ","))
-      let page = try await socket.api.read(path, timeout: timeout.timeout.duration)
-      guard let head = page["head"]?.integer, let last = page["to"]?.integer else {
-        throw CommandFailure(
-          .failed, "the node's response has no height",
-          hint: "check that the node and this program are the same version")
-      }
-      if let from, from > UInt64(clamping: head) {
+      let page = try await socket.api.read(EventsDocument.self, at: path, timeout: timeout.timeout.duration)
+      let head = page.head
+      let last = page.to
+      if let from, from > head {
         throw CommandFailure(
           .failed, "the ledger ends at height \(head)",
           hint: "height \(from) does not exist yet; lower --from or try again later")
       }
-      for event in page["events"]?.array ?? [] { take(event) }
+      for event in page.events { take(event) }
       if !Terminal.output.isInteractive {
-        progress.update("height \(last) of \(min(to ?? .max, UInt64(clamping: head)))")
+        progress.update("height \(last) of \(min(to ?? .max, head))")
       }
       // Nobody takes the rest.
       if Terminal.isOutputOver { throw ExitCode.success }
-      next = UInt64(clamping: last) &+ 1
-      if let more = page["next"]?.integer, more > 0 { continue }
-      guard let end, UInt64(clamping: last) < end else { return min(UInt64(clamping: last), to ?? .max) }
+      next = last.saturatingAdding(1)
+      if page.next != nil { continue }
+      guard let end, last < end else { return min(last, to ?? .max) }
       guard ContinuousClock.now < deadline else {
         throw CommandFailure(.failed, "the node has stored nothing after height \(last)", hint: "see `novation doctor`")
       }
       try await Task.sleep(for: .milliseconds(50))
     }
-  }
-}
-
-/// Rows that are printed as they come, for there may be any number of them: lines below a heading, or one JSON document
-/// with an object for each.
-final class ExportSheet {
-  private let name: String
-  private let columns: [String]
-  private let isJSON: Bool
-  private var rows = 0
-
-  init(_ name: String, _ columns: [String], isJSON: Bool) {
-    (self.name, self.columns, self.isJSON) = (name, columns, isJSON)
-  }
-
-  /// Only before the first row: what is refused at once leaves no half of a document.
-  private var heading: String { rows > 0 ? "" : isJSON ? "{\"\(name)\": [" : CSV.line(columns) + "\n" }
-
-  func add(_ cells: [JSONValue?]) {
-    if isJSON {
-      let row = Dictionary(uniqueKeysWithValues: zip(columns, cells.map { $0 ?? .null }))
-      Terminal.output.write(heading + (rows > 0 ? ",\n" : "\n") + JSONText.render(row, pretty: false))
-    } else {
-      Terminal.output.write(heading + CSV.line(cells.map { $0?.scalarText ?? "" }) + "\n")
-    }
-    rows += 1
-  }
-
-  /// Says where the next export goes on.
-  func end(through last: UInt64) {
-    Terminal.output.write(
-      heading + (isJSON ? "\n], \"through\": \(last), \"next\": \(last &+ 1)}\n" : ""))
-    Terminal.error.line("exported through height \(last); continue with --from \(last &+ 1)")
-  }
-}
-
-/// RFC 4180, with line feeds.
-enum CSV {
-  static func line(_ cells: [String]) -> String { cells.map(cell).joined(separator: ",") }
-
-  private static func cell(_ text: String) -> String {
-    guard text.contains(where: { ",\"\n\r".contains($0) }) else { return text }
-    return "\"" + text.replacing("\"", with: "\"\"") + "\""
   }
 }

@@ -4,6 +4,7 @@ import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 
 /// One end of an export. Digits alone are a height.
 enum ExportBound: TypedArgument {
@@ -29,7 +30,7 @@ struct ExportRange {
   private(set) var emptyAfter: Height?
 
   init(from lower: ExportBound?, to upper: ExportBound?, api: NodeAPI, timeout: Duration) async throws {
-    var dated: JSONValue?
+    var dated: HeightDocument?
     switch lower {
     case .height(let height): from = height
     case .time(let time):
@@ -45,29 +46,26 @@ struct ExportRange {
     case nil: break
     }
     guard let dated else { return }
-    let first: Height = from ?? Height(clamping: dated["first"]?.integer ?? 0)
-    let last: Height = min(to ?? .max, Height(clamping: dated["height"]?.integer ?? 0))
+    let first: Height = from ?? dated.first
+    let last: Height = min(to ?? .max, dated.height)
     guard first > last else { return }
     emptyAfter = first - 1
     Terminal.error.show(
-      "no block lies in that range; the ledger starts at \(printable(HumanText.time(dated.text("firstTime")))) "
+      "no block lies in that range; the ledger starts at \(printable(HumanText.time(dated.firstTime ?? ""))) "
         + "(block time, which a test network's market clock does not move)\n")
   }
 
   /// An export never has gaps, so a time before the oldest block of a pruned ledger is an error.
-  private static func search(_ time: Timestamp, _ api: NodeAPI, _ timeout: Duration) async throws -> JSONValue {
-    let answer: JSONValue = try await api.read(
-      RequestPath("heights").with("time", ISO8601.format(time)), timeout: timeout)
-    guard answer["mayBePruned"] == true else { return answer }
+  private static func search(_ time: Timestamp, _ api: NodeAPI, _ timeout: Duration) async throws -> HeightDocument {
+    let path = RequestPath("heights").with("time", ISO8601.format(time))
+    let answer = try await api.read(HeightDocument.self, at: path, timeout: timeout)
+    guard answer.mayBePruned else { return answer }
     throw CommandFailure(
       .failed,
-      printable(
-        "this ledger starts at \(answer.text("firstTime")), height \(answer.text("first")); earlier blocks were pruned"),
-      hint: printable("start at height \(answer.text("first")), or use a node with ledger.history = \"full\""))
+      printable("this ledger starts at \(answer.firstTime ?? ""), height \(answer.first); earlier blocks were pruned"),
+      hint: "start at height \(answer.first), or use a node with ledger.history = \"full\"")
   }
 
   /// The block that was found, or else the next one.
-  private static func height(_ answer: JSONValue) -> Height {
-    answer["found"]?.integer.map { Height(clamping: $0) } ?? Height(clamping: answer["height"]?.integer ?? 0) + 1
-  }
+  private static func height(_ answer: HeightDocument) -> Height { answer.found ?? answer.height.saturatingAdding(1) }
 }

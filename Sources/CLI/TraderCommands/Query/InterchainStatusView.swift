@@ -5,16 +5,11 @@ import Platform
 import Primitives
 
 enum InterchainStatusView {
-  /// Adds nothing for a network that has none of them.
-  static func add(_ value: JSONValue?, to facts: inout Facts) {
-    guard let value, let status = JSONText.parse(InterchainStatus.self, Array(JSONText.render(value).utf8)) else {
-      return
-    }
+  static func add(_ status: InterchainStatus, to facts: inout Facts) {
     if let home: HomeDocument = status.home {
       facts.add("shard of", printable(home.anchor))
-      facts.add(
-        "home link",
-        "\(count(home.messagesExecuted)) messages; \(usd(home.received)) deposited, \(usd(home.sentHome)) sent home")
+      let messages = HumanText.count(home.messagesExecuted)
+      facts.add("home link", "\(messages) messages; \(usd(home.received)) deposited, \(usd(home.sentHome)) sent home")
     }
     addLinks(status.links, to: &facts)
     // A shard that has paid out everything needs nobody's attention.
@@ -27,11 +22,12 @@ enum InterchainStatusView {
       .filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
     guard !states.isEmpty else { return }
     facts.add("links", states.joined(separator: ", ") + "; \(usd(links.escrow)) in escrow")
-    let late: String = HumanText.duration(links.overdueSeconds.multiplied(by: Duration64.second) ?? .max)
+    let late = HumanText.duration(seconds: links.overdueSeconds)
+    let packets = [(links.sent, "sent"), (links.received, "received"), (links.unsettled, "unsettled")]
     facts.add(
       "packets",
       TextTable.Cell(
-        "\(count(links.sent)) sent, \(count(links.received)) received, \(count(links.unsettled)) unsettled"
+        packets.map { "\(HumanText.count($0)) \($1)" }.joined(separator: ", ")
           + (links.overdueSeconds > 0 ? ", \(late) overdue" : ""), links.overdueSeconds > 0 ? .yellow : nil))
   }
 
@@ -48,8 +44,6 @@ enum InterchainStatusView {
     let numbers: String = shard.disputes.map { String($0) }.joined(separator: ", ")
     facts.add("disputes", TextTable.Cell("checkpoint \(numbers) of \(name), awaiting a verdict", .yellow))
   }
-
-  private static func count(_ value: UInt64) -> String { HumanText.count(Int64(clamping: value)) }
 
   private static func usd(_ amount: String) -> String { HumanText.decimal(printable(amount)) + " USD" }
 }

@@ -34,23 +34,20 @@ extension QueryCommand {
     }
 
     func run() async throws {
-      var question: [String: JSONValue] = [:]
-      if let whatIf { question = try Self.read(whatIf) }
-      let moves: [String] = try (question["moves"]?.array ?? []).enumerated().map { try Self.describe($1, at: $0) }
-      let account = try KeyLocator(socket: query.socket.socket).account(self.account).hex
-      question["account"] = .string(account)
-      let answer = try await query.ask(RequestPath("margin", "what-if"), .object(question))
-      let hasRequests = ["cash", "positions", "orders"].contains { question[$0] != nil }
-      try query.print(answer, as: MarginAnswerDocument.self) {
+      var question = try whatIf.map(Self.read) ?? WhatIfDocument()
+      let moves = try (question.moves ?? []).enumerated().map { try Self.describe($1, at: $0) }
+      question.account = try KeyLocator(socket: query.socket.socket).account(account).hex
+      let hasRequests = question.cash != nil || question.positions != nil || question.orders != nil
+      query.print(try await query.ask(MarginAnswerDocument.self, at: RequestPath("margin", "what-if"), question)) {
         MarginReport.render($0, isSupposed: whatIf != nil, hasRequests: hasRequests, moves: moves, $1)
       }
     }
 
     /// A move as it will be read. Warns of what looks like a percentage without its sign.
-    private static func describe(_ move: JSONValue, at place: Int) throws(CommandFailure) -> String {
+    private static func describe(_ move: WhatIfDocument.Move, at place: Int) throws(CommandFailure) -> String {
       var parts: [String] = []
-      for (key, unit) in [("spot", "%"), ("volatility", " points")] {
-        guard let text: String = move[key]?.string else { continue }
+      for case (let key, let text?, let unit) in [("spot", move.spot, "%"), ("volatility", move.volatility, " points")]
+      {
         do {
           let change: Int64 = try TypedDecimal.fraction(text, scale: 6)
           if (try? TypedDecimal.change(text)) == nil {
@@ -61,17 +58,17 @@ extension QueryCommand {
           throw CommandFailure(.failed, "moves[\(place)].\(key): \(error)")
         }
       }
-      if let days: Int64 = try? TypedDecimal.days(move.text("days")) {
+      if let days: Int64 = try? TypedDecimal.days(move.days ?? "") {
         parts.append("days " + HumanText.decimal(Decimal.format(days, scale: 9)))
       }
-      return move.text("underlying").uppercased() + " " + parts.joined(separator: ", ")
+      return move.underlying.uppercased() + " " + parts.joined(separator: ", ")
     }
 
     /// Checked here, where errors can name the file's lines. Numbers go to the node as exact decimal strings.
-    private static func read(_ file: String) throws -> [String: JSONValue] {
+    private static func read(_ file: String) throws -> WhatIfDocument {
       let input: InputFile = try InputFile(file, limit: WhatIfDocument.bytesMax)
       do {
-        return JSONValue.members(of: try JSONText.read(WhatIfDocument.self, strictly: input.bytes))
+        return try JSONText.read(WhatIfDocument.self, strictly: input.bytes)
       } catch {
         throw CommandFailure(.failed, "\(input.name): \(error)", hint: "see `novation query margin --help`")
       }
@@ -99,11 +96,11 @@ extension QueryCommand {
     func run() async throws {
       let keys = KeyLocator(socket: query.socket.socket)
       if let account = AccountID.resemblesAddress(subject) ? try keys.account(subject) : try? keys.account(subject) {
-        let document = try await query.read(RequestPath("accounts", account.hex, "greeks"))
-        try query.print(document, as: AccountGreeksDocument.self, GreeksView.account)
+        let path = RequestPath("accounts", account.hex, "greeks")
+        try await query.show(AccountGreeksDocument.self, at: path, GreeksView.account)
       } else {
-        let document = try await query.read(RequestPath("instruments", subject, "greeks"))
-        try query.print(document, as: InstrumentGreeksDocument.self, GreeksView.instrument)
+        let path = RequestPath("instruments", subject, "greeks")
+        try await query.show(InstrumentGreeksDocument.self, at: path, GreeksView.instrument)
       }
     }
   }

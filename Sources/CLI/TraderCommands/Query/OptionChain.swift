@@ -1,55 +1,48 @@
 // An option chain from what a node tells of instruments, prices and Greeks.
 
+import APIModel
 import CommandKit
 import Platform
 import Pricing
 import Primitives
 
 struct OptionChain {
-  let instruments: JSONValue
-  let oracle: JSONValue
+  let instruments: [InstrumentDocument]
+  let oracle: OracleDocument
   /// Why the underlying cannot be traded.
   let warnings: [String]
   /// By expiry.
   let valuations: [String: ExpiryValuation]
 
-  /// The expiries of which the node has Greeks, given its answer about the instruments.
-  static func pricedExpiries(in instruments: JSONValue) -> Set<String> {
-    let priced = (instruments["instruments"]?.array ?? []).filter {
-      $0["markPrice"]?.string != nil && !["settling", "settled"].contains($0.text("state"))
-    }
-    return Set(priced.map { $0.text("expiry") })
+  /// The expiries of which the node has Greeks.
+  static func pricedExpiries(of instruments: [InstrumentDocument]) -> Set<String> {
+    Set(instruments.filter { $0.markPrice != nil && !["settling", "settled"].contains($0.state) }.map(\.expiry))
   }
 
   /// One expiry, or all of them.
-  func document(_ underlying: String, expiry wanted: String?) throws -> JSONValue {
-    let options = (instruments["instruments"]?.array ?? []).filter {
-      $0.text("underlying") == underlying && $0.text("kind") != "future" && $0.text("state") != "settled"
-    }
-    guard let feed = oracle["underlyings"]?.array?.first(where: { $0.text("name") == underlying }) else {
+  func document(_ underlying: String, expiry wanted: String?) throws -> OptionChainDocument {
+    let options = instruments.filter { $0.underlying == underlying && $0.kind != "future" && $0.state != "settled" }
+    guard let feed = oracle.underlyings.first(where: { $0.name == underlying }) else {
       if let warning = warnings.first { throw CommandFailure(.failed, printable(warning)) }
       throw CommandFailure(
         .failed, "no prices for the underlying \(printable(underlying))",
         hint: "check the name with `novation query oracle`; a new network needs a price feeder")
     }
-    let byExpiry = Dictionary(grouping: options) { $0.text("expiry") }
+    let byExpiry = Dictionary(grouping: options, by: \.expiry)
     var expiries = byExpiry.keys.sorted()
     if let wanted, wanted != "ALL" {
       expiries = try Self.expiries(of: byExpiry, on: wanted)
     } else if wanted == nil {
       expiries = Array(expiries.prefix(1))
     }
-    return [
-      "underlying": .string(underlying), "index": .string(feed.text("index")),
-      "marketTime": .string(oracle.text("marketTime")), "height": oracle["height"] ?? .null,
-      "stateRoot": oracle["stateRoot"] ?? .null, "consistency": oracle["consistency"] ?? .null,
-      "marketWarnings": .array(warnings.map(JSONValue.string)),
-      "expiries": .array(expiries.map { slice(of: byExpiry[$0] ?? [], expiry: $0, feed: feed) }),
-    ]
+    return OptionChainDocument(
+      underlying: underlying, index: feed.index, marketTime: oracle.marketTime, height: oracle.height,
+      stateRoot: oracle.stateRoot, consistency: oracle.consistency, marketWarnings: warnings,
+      expiries: expiries.map { slice(of: byExpiry[$0] ?? [], expiry: $0, feed: feed) })
   }
 
   /// The expiry of that name, or else all that fall on that day.
-  private static func expiries(of options: [String: [JSONValue]], on wanted: String) throws -> [String] {
+  private static func expiries(of options: [String: [InstrumentDocument]], on wanted: String) throws -> [String] {
     let all: [String] = options.keys.sorted()
     if let named: String = all.first(where: { label(options[$0]?.first) == wanted }) { return [named] }
     let listed: String = "listed: " + printable(all.compactMap { label(options[$0]?.first) }.joined(separator: ", "))
@@ -67,56 +60,46 @@ struct OptionChain {
   }
 
   /// "27MAR26" of BTC-27MAR26-100000-C.
-  private static func label(_ instrument: JSONValue?) -> String? {
-    instrument.flatMap { $0.text("name").split(separator: "-").dropFirst().first.map(String.init) }
+  private static func label(_ instrument: InstrumentDocument?) -> String? {
+    instrument?.name.split(separator: "-").dropFirst().first.map(String.init)
   }
 
-  private func slice(of options: [JSONValue], expiry: String, feed: JSONValue) -> JSONValue {
-    let prices = feed["expiries"]?.array?.first { $0.text("expiry") == expiry }
+  private func slice(of options: [InstrumentDocument], expiry: String, feed: OracleDocument.Underlying)
+    -> OptionChainDocument.Expiry
+  {
+    let prices = feed.expiries.first { $0.expiry == expiry }
     let valuation = valuations[expiry]
-    let forward = valuation?.forward ?? prices?.text("forward") ?? ""
-    let left = ISO8601.parse(expiry).flatMap { end in
-      ISO8601.parse(oracle.text("marketTime")).flatMap { end.subtracting($0) }
-    }
+    let left = ISO8601.parse(expiry).flatMap { end in ISO8601.parse(oracle.marketTime).flatMap { end.subtracting($0) } }
     let nanoseconds = max(0, left ?? 0)
-    let strikes = Dictionary(grouping: options) { Decimal.parse($0.text("strike"), scale: Decimal.moneyScale) ?? 0 }
+    let strikes = Dictionary(grouping: options) { Decimal.parse($0.strike ?? "", scale: Decimal.moneyScale) ?? 0 }
     let contracts = valuation?.contracts ?? [:]
     let implied = valuation.flatMap { ImpliedVolatility($0, remaining: nanoseconds) }
-    let rows = strikes.keys.sorted().map { strike -> JSONValue in
-      let options = strikes[strike] ?? []
-      func side(_ kind: String) -> JSONValue {
-        guard let option = options.first(where: { $0.text("kind") == kind }) else { return .null }
-        return Self.side(option, strike, valued: contracts[option.text("name")], implied)
+    let rows = strikes.sorted { $0.key < $1.key }.map { strike, options in
+      func side(_ kind: String) -> OptionChainDocument.Contract? {
+        options.first { $0.kind == kind }.map { Self.contract($0, strike, valued: contracts[$0.name], implied) }
       }
-      return [
-        "strike": .string(Decimal.format(strike, scale: Decimal.moneyScale)), "call": side("call"), "put": side("put"),
-      ]
+      return OptionChainDocument.Row(
+        strike: Decimal.format(strike, scale: Decimal.moneyScale), call: side("call"), put: side("put"))
     }
-    return [
-      "expiry": .string(expiry), "name": .string(Self.label(options.first) ?? ""), "forward": .string(forward),
-      "days": .string(Decimal.format(nanoseconds / 864_000_000_000, scale: 2)), "rows": .array(rows),
-      "origin": prices?["origin"] ?? .null, "observedAt": prices?["observedAt"] ?? .null,
-    ]
+    return OptionChainDocument.Expiry(
+      expiry: expiry, name: Self.label(options.first) ?? "", forward: valuation?.forward ?? prices?.forward ?? "",
+      days: Decimal.format(nanoseconds / (Duration64.day / 100), scale: 2), rows: rows, origin: prices?.origin,
+      observedAt: prices?.observedAt)
   }
 
-  /// The prices of one option, with the node's volatility and Greeks; null where there are none.
-  private static func side(
-    _ option: JSONValue, _ strike: Price, valued: ExpiryValuation.Contract?, _ implied: ImpliedVolatility?
-  ) -> JSONValue {
-    func figure(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }
-    var members: [String: JSONValue] = [
-      "instrument": .string(option.text("name")), "mark": figure(valued?.markPrice ?? option["markPrice"]?.string),
-      "volatility": figure(valued?.volatility), "delta": figure(valued?.delta), "gamma": figure(valued?.gamma),
-      "vega": figure(valued?.vegaPerPoint), "theta": figure(valued?.thetaPerDay),
-      "openInterest": .string(option.text("openInterest")),
-    ]
-    let kind: OptionKind = option.text("kind") == "call" ? .call : .put
-    for (name, key) in [("bid", "bestBid"), ("ask", "bestAsk")] {
-      let price = Decimal.parse(option.text(key), scale: Decimal.moneyScale)
-      let volatility = price.flatMap { implied?.of(kind, strike: strike, at: $0) }
-      members[name] = option[key] ?? .null
-      members[name + "Volatility"] = figure(volatility.flatMap { $0 > 0 ? Decimal.format($0, scale: 9) : nil })
+  private static func contract(
+    _ option: InstrumentDocument, _ strike: Price, valued: ExpiryValuation.Contract?, _ implied: ImpliedVolatility?
+  ) -> OptionChainDocument.Contract {
+    func volatility(at price: String?) -> String? {
+      guard let price = Decimal.parse(price ?? "", scale: Decimal.moneyScale),
+        let volatility = implied?.of(option.kind == "call" ? .call : .put, strike: strike, at: price), volatility > 0
+      else { return nil }
+      return Decimal.format(volatility, scale: 9)
     }
-    return .object(members)
+    return OptionChainDocument.Contract(
+      instrument: option.name, openInterest: option.openInterest, bid: option.bestBid, ask: option.bestAsk,
+      bidVolatility: volatility(at: option.bestBid), askVolatility: volatility(at: option.bestAsk),
+      mark: valued?.markPrice ?? option.markPrice, volatility: valued?.volatility, delta: valued?.delta,
+      gamma: valued?.gamma, vega: valued?.vegaPerPoint, theta: valued?.thetaPerDay)
   }
 }

@@ -1,5 +1,6 @@
 // `novation query private-book`.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -24,15 +25,17 @@ struct PrivateBookQuery: AsyncParsableCommand {
 
   func run() async throws {
     guard let book: String = book.map({ String($0) }) else {
-      return query.print(try await query.read(RequestPath("private-books")), PrivateBookQueryView.list)
+      return try await query.show(
+        PrivateBooksDocument.self, at: RequestPath("private-books"), PrivateBookQueryView.list)
     }
     if let seat {
-      query.print(
-        try await query.read(RequestPath("private-books", book, "seats", String(seat))), PrivateBookQueryView.seat)
+      let path = RequestPath("private-books", book, "seats", String(seat))
+      try await query.show(SeatDocument.self, at: path, PrivateBookQueryView.seat)
     } else if sheet {
-      query.print(try await query.read(RequestPath("private-books", book, "sheet")), PrivateBookQueryView.sheet)
+      let path = RequestPath("private-books", book, "sheet")
+      try await query.show(SheetDocument.self, at: path, PrivateBookQueryView.sheet)
     } else {
-      query.print(try await query.read(RequestPath("private-books", book)), PrivateBookQueryView.book)
+      try await query.show(PrivateBookDocument.self, at: RequestPath("private-books", book), PrivateBookQueryView.book)
     }
   }
 }

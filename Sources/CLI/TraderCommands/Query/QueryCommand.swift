@@ -35,10 +35,9 @@ struct QueryCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      let document = try await query.account(account, instrument: instrument ?? only, filter: filter)
-      let positions = try document.decoded(as: AccountDocument.self).positions
-      query.print(document.keeping(["account", "positions", "height", "stateRoot", "consistency", "proof"])) {
-        AccountView.positions(positions, $0)
+      let answer = try await query.account(account, instrument: instrument ?? only, filter: filter)
+      query.print(answer, json: { _ in AccountExcerpt(positionsOf: answer.document) }) {
+        AccountView.positions($0.positions, $1)
       }
     }
   }
@@ -68,8 +67,9 @@ struct QueryCommand: AsyncParsableCommand {
 
     func run() async throws {
       guard let id else { return try await query.printOrders(of: subject, instrument: instrument, filter: filter) }
-      let document = try await query.read(RequestPath("orders", String(id)))
-      try query.print(document, as: OrderReadDocument.self) { AccountView.orders([$0.order], $1) }
+      try await query.show(OrderReadDocument.self, at: RequestPath("orders", String(id))) {
+        AccountView.orders([$0.order], $1)
+      }
     }
   }
 
@@ -93,25 +93,23 @@ struct QueryCommand: AsyncParsableCommand {
 
     func run() async throws {
       if let name {
-        let document = try await query.read(RequestPath("instruments", name))
-        await show(document["instrument"].map { [$0] } ?? [], of: document)
+        let answer = try await query.read(InstrumentReadDocument.self, at: RequestPath("instruments", name))
+        await show([answer.document.instrument], of: answer)
       } else {
-        let document = try await query.read(filter.narrow(RequestPath("instruments").with("underlying", symbol)))
-        await show(document["instruments"]?.array ?? [], of: document)
+        let path = filter.narrow(RequestPath("instruments").with("underlying", symbol))
+        let answer = try await query.read(InstrumentsDocument.self, at: path)
+        await show(answer.document.instruments, of: answer)
       }
     }
 
     /// With the measures for their underlyings, which a proof does not cover.
-    private func show(_ instruments: [JSONValue], of document: JSONValue) async {
-      let symbols = Set(instruments.map { $0.text("underlying") })
+    private func show(_ instruments: [InstrumentDocument], of answer: NodeAnswer<some Decodable>) async {
+      let symbols = Set(instruments.map(\.underlying))
       let all = query.proof ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
       let measures = all.filter { symbols.contains($0.underlying) }
-      var members = document.object
-      if !measures.documents.isEmpty {
-        members?["measures"] = .array(measures.documents.map { .object(JSONValue.members(of: $0)) })
-      }
-      query.print(members.map(JSONValue.object) ?? document) {
-        MarketView.instruments(instruments, $0) + measures.render($0)
+      let added = measures.documents.isEmpty ? [:] : ["measures": measures.documents]
+      query.print(answer, json: { $0.merging(added) }) { _, style in
+        MarketView.instruments(instruments, style) + measures.render(style)
       }
     }
   }
@@ -121,7 +119,7 @@ struct QueryCommand: AsyncParsableCommand {
     @Argument(help: "Height, or latest.") var height = HeightArgument.latest
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      query.print(try await query.read(RequestPath("blocks", height.text)), ChainView.block)
+      try await query.show(BlockDocument.self, at: RequestPath("blocks", height.text), ChainView.block)
     }
   }
 
@@ -134,7 +132,7 @@ struct QueryCommand: AsyncParsableCommand {
     @OptionGroup var query: QueryOptions
     func run() async throws {
       let path = RequestPath("certificates", height.text).with("votes", votes ? "true" : nil)
-      query.print(try await query.read(path), ChainView.certificate)
+      try await query.show(CertificateDocument.self, at: path, ChainView.certificate)
     }
   }
 
@@ -143,7 +141,7 @@ struct QueryCommand: AsyncParsableCommand {
       commandName: "liquidations", abstract: "Show accounts in liquidation and the default waterfall's funds.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      query.print(try await query.read(RequestPath("liquidations")), MarketView.liquidations)
+      try await query.show(LiquidationsDocument.self, at: RequestPath("liquidations"), MarketView.liquidations)
     }
   }
 
@@ -161,11 +159,13 @@ struct QueryCommand: AsyncParsableCommand {
 
     func run() async throws {
       guard let number else {
-        let document = try await query.read(RequestPath("withdrawals"))
-        return query.print(document) { MarketView.withdrawals(document["withdrawals"]?.array ?? [], $0) }
+        return try await query.show(WithdrawalsDocument.self, at: RequestPath("withdrawals")) {
+          MarketView.withdrawals($0.withdrawals, $1)
+        }
       }
-      let document = try await query.read(RequestPath("withdrawals", String(number)))
-      query.print(document) { MarketView.withdrawals([document], $0) }
+      try await query.show(WithdrawalDocument.self, at: RequestPath("withdrawals", String(number))) {
+        MarketView.withdrawals([$0], $1)
+      }
     }
   }
 
@@ -173,7 +173,9 @@ struct QueryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "listing-rules", abstract: "Show the rules that list new expiries and strikes.")
     @OptionGroup var query: QueryOptions
-    func run() async throws { query.print(try await query.read(RequestPath("listing-rules")), MarketView.listingRules) }
+    func run() async throws {
+      try await query.show(ListingRulesDocument.self, at: RequestPath("listing-rules"), MarketView.listingRules)
+    }
   }
 
   struct Oracle: AsyncParsableCommand {
@@ -181,7 +183,7 @@ struct QueryCommand: AsyncParsableCommand {
       commandName: "oracle", abstract: "Show index prices and implied volatility surfaces.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      let oracle = try await query.read(RequestPath("oracle"))
+      let oracle = try await query.read(OracleDocument.self, at: RequestPath("oracle"))
       let market = query.json.json ? MarketWarnings([]) : await MarketWarnings(asking: query.socket.api)
       query.print(oracle) { market.render($1) + MarketView.oracle($0, $1) }
     }
@@ -209,23 +211,21 @@ extension QueryOptions {
   /// The account of a key's name or of 64 hexadecimal digits, of its positions and orders those in one instrument if given.
   func account(
     _ name: String, instrument: String? = nil, filter: InstrumentFilterOptions? = nil
-  ) async throws -> JSONValue {
+  ) async throws -> NodeAnswer<AccountDocument> {
     let id = try KeyLocator(socket: socket.socket).account(name)
     let path: RequestPath = RequestPath("accounts", id.hex).with("instrument", instrument)
-    let document: JSONValue = try await read(filter?.narrow(path) ?? path)
+    let answer = try await read(AccountDocument.self, at: filter?.narrow(path) ?? path)
     if proof {
       try await PinOptions.parse([]).api(socket).requireProof(
-        of: document, account: id, timeout: timeout.timeout.duration)
+        of: answer.json, account: id, timeout: timeout.timeout.duration)
     }
-    return document
+    return answer
   }
 
   func printOrders(of name: String, instrument: String?, filter: InstrumentFilterOptions) async throws {
-    let document: JSONValue = try await account(name, instrument: instrument, filter: filter)
-    let typed = try document.decoded(as: AccountDocument.self)
-    print(document.keeping(["account", "orders", "triggers", "height", "stateRoot", "consistency", "proof"])) {
-      AccountView.orders(typed.orders, $0)
-        + (typed.triggers.isEmpty ? "" : "\n" + AccountView.triggers(typed.triggers, $0))
+    let answer = try await account(name, instrument: instrument, filter: filter)
+    print(answer, json: { _ in AccountExcerpt(ordersOf: answer.document) }) {
+      AccountView.orders($0.orders, $1) + ($0.triggers.isEmpty ? "" : "\n" + AccountView.triggers($0.triggers, $1))
     }
   }
 }

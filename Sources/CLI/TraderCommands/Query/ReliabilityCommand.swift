@@ -1,5 +1,6 @@
 // `novation reliability`: how many orders are final in time, and what that depends on.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -33,28 +34,29 @@ struct ReliabilityCommand: AsyncParsableCommand {
   func run() async throws {
     let path: RequestPath = RequestPath("reliability").with("window", window.rawValue)
       .with("target", target.map { String($0.value) })
-    let report: JSONValue = try await socket.api.read(path, timeout: timeout.timeout.duration)
-    guard !json.json else { return Terminal.output.line(JSONText.render(report)) }
-    let view: ReliabilityView = ReliabilityView(
-      report: report, outages: await outages(),
-      tuning: await optional(RequestPath("tuning")))
+    let answer = try await socket.api.answer(ReliabilityDocument.self, at: path, timeout: timeout.timeout.duration)
+    guard !json.json else { return Terminal.output.line(JSONText.render(answer)) }
+    let view = ReliabilityView(
+      report: answer.document, outages: await outages(),
+      tuning: await optional(TuningDocument.self, at: RequestPath("tuning")))
     Terminal.output.show(view.render(Terminal.output.style))
   }
 
   /// The chain's outage record of each underlying.
-  private func outages() async -> [(underlying: String, record: JSONValue)] {
-    let feeds: [JSONValue] = await optional(RequestPath("oracle"))?["underlyings"]?.array ?? []
-    var records: [(underlying: String, record: JSONValue)] = []
-    for underlying in feeds.map({ $0.text("name") }) {
-      guard let record: JSONValue = await optional(RequestPath("reliability", underlying)) else { break }
-      records.append((underlying, record))
+  private func outages() async -> [ChainReliabilityDocument] {
+    var records: [ChainReliabilityDocument] = []
+    for underlying in await optional(OracleDocument.self, at: RequestPath("oracle"))?.underlyings ?? [] {
+      let path = RequestPath("reliability", underlying.name)
+      guard let record = await optional(ChainReliabilityDocument.self, at: path) else { break }
+      records.append(record)
     }
     return records
   }
 
-  /// Nil if the node is too old for the route. The read is local, so that it also works during an outage.
-  private func optional(_ path: RequestPath) async -> JSONValue? {
-    try? await socket.api.read(path.with("consistency", "local"), timeout: min(timeout.timeout.duration, .seconds(2)))
+  /// Nil if the node does not answer. The read is local, so that it also works during an outage.
+  private func optional<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async -> Document? {
+    try? await socket.api.read(
+      type, at: path.with("consistency", "local"), timeout: min(timeout.timeout.duration, .seconds(2)))
   }
 }
 

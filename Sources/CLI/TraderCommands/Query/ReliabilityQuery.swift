@@ -1,5 +1,6 @@
 // `novation query reliability`: the chain's own record. `novation reliability` shows what one node has measured.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -23,46 +24,45 @@ struct ReliabilityQuery: AsyncParsableCommand {
     if underlying.isEmpty { throw ValidationError("The underlying is empty: give a symbol such as BTC.") }
   }
 
-  func run() async throws { query.print(try await query.read(RequestPath("reliability", underlying)), Self.render) }
+  func run() async throws {
+    try await query.show(ChainReliabilityDocument.self, at: RequestPath("reliability", underlying), Self.render)
+  }
 
-  private static func render(_ document: JSONValue, _ style: Style) -> String {
-    let symbol: String = printable(document.text("underlying"))
-    switch document.text("status") {
-    case "notActive": return "No reliability record or outage add-on: they require protocol version 2.\n"
-    case "noData": return "\(symbol) has no reliability record yet. It starts with the next index price.\n"
-    default: return summary(document).render(style: style) + "\n" + deadlines(document).render(style: style)
+  private static func render(_ record: ChainReliabilityDocument, _ style: Style) -> String {
+    switch record.status {
+    case .notActive: "No reliability record or outage add-on: they require protocol version 2.\n"
+    case .noData:
+      "\(printable(record.underlying)) has no reliability record yet. It starts with the next index price.\n"
+    case .recording: summary(record).render(style: style) + "\n" + deadlines(record).render(style: style)
     }
   }
 
-  private static func summary(_ document: JSONValue) -> Facts {
-    func rate(_ key: String) -> String { document[key]?.integer.map(OutageAddOnView.percent) ?? "" }
-    var facts: Facts = Facts()
-    facts.add("underlying", document.text("underlying"))
-    facts.add("observed", duration(document["observedSeconds"]))
-    facts.add("last price", duration(document["openGapSeconds"]) + " ago")
-    facts.add("horizon", document.text("horizonSeconds") + " s")
-    let isCharged: Bool = (document["addOnPpm"]?.integer ?? 0) > 0
-    facts.add(
-      "outage add-on", isCharged ? TextTable.Cell("\(rate("addOnPpm")) of net delta, on new risk", .yellow) : "none")
-    facts.add("next add-on", "\(rate("nextAddOnPpm")) from \(HumanText.time(document.text("nextAt")))")
-    facts.add("target add-on", document["targetPpm"]?.integer.map(OutageAddOnView.percent))
+  private static func summary(_ record: ChainReliabilityDocument) -> Facts {
+    let addOn = TextTable.Cell("\(OutageAddOnView.percent(record.addOnPpm)) of net delta, on new risk", .yellow)
+    let nextAddOn = OutageAddOnView.percent(record.nextAddOnPpm)
+    var facts = Facts()
+    facts.add("underlying", record.underlying)
+    facts.add("observed", HumanText.duration(seconds: record.observedSeconds))
+    facts.add("last price", HumanText.duration(seconds: record.openGapSeconds ?? 0) + " ago")
+    facts.add("horizon", record.horizonSeconds.map { "\($0) s" })
+    facts.add("outage add-on", record.addOnPpm > 0 ? addOn : "none")
+    facts.add("next add-on", record.nextAt.map { "\(nextAddOn) from \(HumanText.time($0))" })
+    facts.add("target add-on", record.targetPpm.map(OutageAddOnView.percent))
     return facts
   }
 
   /// Ends with the first deadline that was never missed, because all longer ones would repeat it.
-  private static func deadlines(_ document: JSONValue) -> TextTable {
+  private static func deadlines(_ record: ChainReliabilityDocument) -> TextTable {
     var table: TextTable = TextTable([
       .init("NEXT PRICE WITHIN", .right), .init("SHARE OF TIME", .right), .init("MISSED FOR", .right),
     ])
-    for deadline in document["deadlines"]?.array ?? [] {
-      let share: String = deadline["reliabilityPpm"]?.integer.map { Decimal.format($0, scale: 4) + " %" } ?? "-"
-      table.add([deadline.text("seconds") + " s", share, duration(deadline["lateSeconds"])].map { .init($0) })
-      if deadline["lateSeconds"]?.integer == 0 { break }
+    for deadline in record.deadlines {
+      let share = deadline.reliabilityPpm.map { Decimal.format($0, scale: 4) + " %" } ?? "-"
+      table.add([
+        .init("\(deadline.seconds) s"), .init(share), .init(HumanText.duration(seconds: deadline.lateSeconds)),
+      ])
+      if deadline.lateSeconds == 0 { break }
     }
     return table
-  }
-
-  private static func duration(_ seconds: JSONValue?) -> String {
-    HumanText.duration((seconds?.integer ?? 0).multiplied(by: Duration64.second) ?? .max)
   }
 }

@@ -1,165 +1,156 @@
 // The reliability report as a screen of 80 columns.
 
+import APIModel
 import CommandKit
 import Platform
 import Primitives
 import Server
 
 struct ReliabilityView {
-  let report: JSONValue
-  let outages: [(underlying: String, record: JSONValue)]
-  let tuning: JSONValue?
+  /// A share of orders with its 95 % interval, each from 0 to 1.
+  private typealias Estimate = (share: String?, low: String?, high: String?)
+  /// Something that validators declare of themselves, with the groups of those that declare the same.
+  private typealias Attribute = (name: String, plural: String, groups: [ReliabilityDocument.Group])
+
+  let report: ReliabilityDocument
+  let outages: [ChainReliabilityDocument]
+  let tuning: TuningDocument?
 
   private static func width(_ style: Style) -> Int { style.isPiped ? style.width : TextLayout.standardWidth }
 
   func render(_ style: Style) -> String {
-    let opening: String = Self.wrap(printable(report.text("summary")), width: Self.width(style)).map {
+    let opening: String = Self.wrap(printable(report.summary), width: Self.width(style)).map {
       style(.bold, $0) + "\n"
     }
     .joined()
-    let parts: [String] = [opening] + probes(style) + validators(style) + accepted(style) + [context(style)]
+    let parts: [String] = [opening] + probes(style) + [validators(style)] + accepted(style) + [context(style)]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n")
   }
 
   // MARK: Probes and prediction
 
   private func probes(_ style: Style) -> [String] {
-    let deadlines: [JSONValue] = report.list("probes")
-    var rows: [[String]] = deadlines.isEmpty ? [] : Self.shareRows("observed", deadlines)
+    var rows =
+      report.probes.isEmpty ? [] : Self.shareRows("observed", report.probes.map { ($0.share, $0.low, $0.high) })
     var facts: [(String, String?)] = []
-    if let window: JSONValue = report["probeWindow"], window.object != nil {
+    if let window = report.probeWindow {
       facts += [
-        ("tradable", window.millionths("tradableShare").map { ReliabilityText.percent($0) + " of the time" }),
-        ("probes", Self.outcomes(window)), ("latency", Self.quantiles(window["latency"])),
-        ("last 24 h", timeline),
+        ("tradable", Self.millionths(window.tradableShare).map { ReliabilityText.percent($0) + " of the time" }),
+        ("probes", Self.outcomes(window)), ("latency", window.latency.map(Self.quantiles)), ("last 24 h", timeline),
         ("", timeline == nil ? nil : ". all within 1 s  ! some missed  # over 1 % missed  _ no data"),
       ]
-    } else if let downtime = report["downtime"], downtime.object != nil {
+    } else if let downtime = report.downtime {
+      let span = ReliabilityText.span(Int64(downtime.recordedSeconds))
+      let available = Self.millionths(downtime.availableShare).map(ReliabilityText.percent)
       facts += [
-        (
-          "available",
-          downtime.millionths("availableShare").map {
-            "\(ReliabilityText.percent($0)) of the last \(ReliabilityText.span(downtime.count("recordedSeconds")))"
-          }
-        ),
-        ("downtime", Self.causes(of: downtime)), ("probes", "none: only validators send them"),
+        ("available", available.map { "\($0) of the last \(span)" }), ("downtime", Self.causes(of: downtime)),
+        ("probes", "none: only validators send them"),
       ]
     } else {
       facts.append(("probes", "none: only validators send them, so downtime is not counted"))
     }
     for (name, scenario) in scenarios {
-      rows.append(
-        [name == "now" ? "predicted" : "  " + name] + scenario.list("deadlines").map { Self.cell($0["final"]) })
-      let down: [String] = scenario.list("down").compactMap(\.string)
-      if !down.isEmpty { facts.append((name == "now" ? "down now" : name, down.joined(separator: ", "))) }
+      rows.append([name == "now" ? "predicted" : "  " + name] + scenario.deadlines.map { Self.cell($0.final) })
+      if !scenario.down.isEmpty {
+        facts.append((name == "now" ? "down now" : name, scenario.down.joined(separator: ", ")))
+      }
     }
     facts.append(("prediction", predictionError))
     return [table("% OF ORDERS WITHIN", rows, style), Self.render(facts, style)]
   }
 
   /// Without a scenario that only repeats an earlier one.
-  private var scenarios: [(name: String, scenario: JSONValue)] {
-    var shown: [(name: String, scenario: JSONValue)] = []
-    for scenario in report.list("predicted") where !shown.contains(where: { $0.scenario["down"] == scenario["down"] }) {
-      let names: [String: String] = ["now": "now", "oneDown": "one more down"]
-      shown.append((names[scenario.text("scenario")] ?? "worst \(scenario.list("down").count) down", scenario))
+  private var scenarios: [(name: String, scenario: ReliabilityDocument.Prediction)] {
+    let names = ["now": "now", "oneDown": "one more down"]
+    var shown: [(name: String, scenario: ReliabilityDocument.Prediction)] = []
+    for scenario in report.predicted where !shown.contains(where: { $0.scenario.down == scenario.down }) {
+      shown.append((names[scenario.scenario] ?? "worst \(scenario.down.count) down", scenario))
     }
     return shown
   }
 
-  private static func outcomes(_ window: JSONValue) -> String {
-    func counts(_ kinds: [(key: String, words: String)]) -> [String] {
-      kinds.compactMap { (key: String, words: String) -> String? in
-        let count: Int64 = window["outcomes"]?.count(key) ?? 0
-        return count > 0 ? "\(HumanText.count(count)) \(words)" : nil
-      }
+  private static func outcomes(_ window: ReliabilityDocument.ProbeTotals) -> String {
+    func list(_ kinds: [(count: Int, words: String)]) -> String {
+      kinds.filter { $0.count > 0 }.map { "\(HumanText.count($0.count)) \($0.words)" }.joined(separator: ", ")
     }
-    let failures: [String] = counts([
-      ("down", "while this node was down"), ("missed", "while it was paused"), ("refused", "refused"),
-      ("unfinished", "never final"),
+    let probes = window.outcomes
+    let failures = list([
+      (probes.down, "while this node was down"), (probes.missed, "while it was paused"), (probes.refused, "refused"),
+      (probes.unfinished, "never final"),
     ])
-    let others: [String] = counts([("carried", "inferred without sending"), ("pending", "waiting")])
-    return HumanText.count(window.count("samples")) + (others.isEmpty ? "" : " (\(others.joined(separator: ", ")))")
-      + (failures.isEmpty ? "; none failed" : "; failed: " + failures.joined(separator: ", "))
+    let others = list([(probes.carried, "inferred without sending"), (probes.pending, "waiting")])
+    return HumanText.count(window.samples) + (others.isEmpty ? "" : " (\(others))")
+      + (failures.isEmpty ? "; none failed" : "; failed: " + failures)
   }
 
-  private static func causes(of downtime: JSONValue) -> String {
-    let causes = [
-      ("stoppedSeconds", "stopped"), ("pausedSeconds", "paused"),
-      ("cutOffSeconds", "catching up, or without peers or final blocks"),
-    ].filter { downtime.count($0.0) > 0 }.map { "\(ReliabilityText.duration(downtime.count($0.0))) \($0.1)" }
+  private static func causes(of downtime: ReliabilityDocument.Downtime) -> String {
+    let all: [(seconds: Int, cause: String)] = [
+      (downtime.stoppedSeconds, "stopped"), (downtime.pausedSeconds, "paused"),
+      (downtime.cutOffSeconds, "catching up, or without peers or final blocks"),
+    ]
+    let causes = all.filter { $0.seconds > 0 }.map { "\(ReliabilityText.duration(Int64($0.seconds))) \($0.cause)" }
     return causes.isEmpty ? "none" : causes.joined(separator: "; ")
   }
 
   /// One character for every two intervals, oldest first.
   private var timeline: String? {
-    let intervals: [JSONValue] = report["timeline"]?.list("intervals") ?? []
-    guard !intervals.isEmpty else { return nil }
-    let marks: [String] = stride(from: 0, to: intervals.count, by: 2).map { (start: Int) -> String in
-      let pair: ArraySlice<JSONValue> = intervals[start...].prefix(2)
-      let samples: Double = pair.reduce(0) { $0 + ($1.number("samples") ?? 0) }
-      let late: Double = samples - pair.reduce(0) { $0 + ($1.number("within") ?? 0) }
+    guard let intervals = report.timeline?.intervals, !intervals.isEmpty else { return nil }
+    let marks = stride(from: 0, to: intervals.count, by: 2).map { (start: Int) -> String in
+      let pair = intervals[start...].prefix(2)
+      let samples = pair.reduce(0) { $0 + Double($1.samples) }
+      let late = samples - pair.reduce(0) { $0 + Double($1.within) }
       return samples == 0 ? "_" : late == 0 ? "." : late * 100 > samples ? "#" : "!"
     }
     return marks.joined() + " now"
   }
 
   private var predictionError: String? {
-    guard let error: JSONValue = report["predictionError"], !report.list("predicted").isEmpty else { return nil }
-    guard let median: Int64 = error.millionths("p50"), let p90: Int64 = error.millionths("p90") else {
-      return error.object == nil ? "not yet compared with a minute of probes" : "not comparable: too many probes failed"
+    guard !report.predicted.isEmpty else { return nil }
+    guard let error = report.predictionError else { return "not yet compared with a minute of probes" }
+    guard let median = Self.millionths(error.p50), let p90 = Self.millionths(error.p90) else {
+      return "not comparable: too many probes failed"
     }
-    return
-      "off by \(median / 10_000) % (median) and \(p90 / 10_000) % (p90), averaged over \(error.text("minutes")) min"
+    return "off by \(median / 10_000) % (median) and \(p90 / 10_000) % (p90), averaged over \(error.minutes) min"
   }
 
   // MARK: Validators
 
-  private func validators(_ style: Style) -> [String] {
-    guard let structure: JSONValue = report["structure"] else { return [] }
-    let (reached, quorum): (Int64, Int64) = (structure.count("reached"), structure.count("quorum"))
-    let spare: String = reached < quorum ? "too few" : "\(structure.text("spare")) to spare"
+  private func validators(_ style: Style) -> String {
+    let structure = report.structure
+    let spare = structure.reached < structure.quorum ? "too few" : "\(structure.spare) to spare"
     var facts: [(String, String?)] = [
-      ("validators", "\(reached) of \(structure.text("validators")) reachable, \(quorum) needed, \(spare)"),
-      ("can halt it", fewest("toStop", structure)), ("can fork it", fewest("toBreak", structure)),
+      ("validators", "\(structure.reached) of \(structure.validators) reachable, \(structure.quorum) needed, \(spare)"),
+      ("can halt it", fewest(validators: structure.toStop.validators, orGroups: \.toStop)),
+      ("can fork it", fewest(validators: structure.toBreak.validators, orGroups: \.toBreak)),
     ]
-    for (by, key) in Self.attributes {
-      let groups: [JSONValue] = structure.list(key)
-      guard groups.contains(where: { !$0.text("name").isEmpty }) else { continue }
-      let names: [String] = groups.map {
-        "\($0.text("name").isEmpty ? "undeclared" : $0.text("name")) (\($0.text("validators")))"
-      }
-      let effective: Double? = structure.list("concentration").first { $0.text("by") == by }?.number("effectiveGroups")
-      let suffix: String = effective.map { "; \(($0 * 10).rounded() / 10) effective groups" } ?? ""
-      facts.append((key, names.joined(separator: ", ") + suffix))
+    for attribute in attributes where attribute.groups.contains(where: { !$0.name.isEmpty }) {
+      let names = attribute.groups.map { "\($0.name.isEmpty ? "undeclared" : $0.name) (\($0.validators))" }
+      let effective = structure.concentration.first { $0.by == attribute.name }?.effectiveGroups
+      let suffix = effective.map { "; \(($0 * 10).rounded() / 10) effective groups" } ?? ""
+      facts.append((attribute.plural, names.joined(separator: ", ") + suffix))
     }
-    let undeclared: [String] = undeclared(structure)
     if !undeclared.isEmpty {
       facts.append(("not declared", undeclared.joined(separator: ", ") + ": may all be the same"))
     }
-    return [Self.render(facts, style)]
+    return Self.render(facts, style)
   }
 
-  /// What validators declare, with the key of its groups.
-  private static let attributes: [(by: String, key: String)] = [
-    ("operator", "operators"), ("network", "networks"), ("country", "countries"), ("version", "versions"),
-  ]
+  private var attributes: [Attribute] {
+    [
+      ("operator", "operators", report.structure.operators), ("network", "networks", report.structure.networks),
+      ("country", "countries", report.structure.countries), ("version", "versions", report.structure.versions),
+    ]
+  }
 
   /// The attributes that no validator declares.
-  private func undeclared(_ structure: JSONValue) -> [String] {
-    Self.attributes.filter { structure.list($0.key).map { $0.text("name") } == [""] }.map(\.by)
-  }
+  private var undeclared: [String] { attributes.filter { $0.groups.map(\.name) == [""] }.map(\.name) }
 
   /// "2 validators, 1 operator, 2 hosts or 1 country".
-  private func fewest(_ key: String, _ structure: JSONValue) -> String {
-    var counts: [(String, Int64?)] = [("validator", structure[key]?["validators"]?.integer)]
-    counts += structure.list("concentration").map { ($0.text("by"), $0[key]?.integer) }
-    if structure["concentration"] == nil {
-      counts += [("operator", structure[key]?["operators"]?.integer), ("host", structure[key]?["hosts"]?.integer)]
-    }
-    counts.removeAll { undeclared(structure).contains($0.0) }
-    let parts: [String] = counts.compactMap { (name: String, count: Int64?) -> String? in
-      count.map { "\($0) " + ($0 == 1 ? name : Self.attributes.first { $0.by == name }?.key ?? name + "s") }
+  private func fewest(validators: Int, orGroups groups: (ReliabilityDocument.GroupCounts) -> Int) -> String {
+    let declared = report.structure.concentration.filter { !undeclared.contains($0.by) }
+    let counts = [("validator", validators)] + declared.map { ($0.by, groups($0)) }
+    let parts = counts.map { (name: String, count: Int) -> String in
+      "\(count) " + (count == 1 ? name : attributes.first { $0.name == name }?.plural ?? name + "s")
     }
     return [parts.dropLast().joined(separator: ", "), parts.last ?? ""].filter { !$0.isEmpty }.joined(separator: " or ")
   }
@@ -167,44 +158,39 @@ struct ReliabilityView {
   // MARK: Accepted transactions
 
   private func accepted(_ style: Style) -> [String] {
-    guard let window: JSONValue = report["window"], window.count("samples") > 0 else { return [] }
-    let deadlines: [JSONValue] = report.list("deadlines")
-    let final: [[String]] = Self.shareRows("final", deadlines.compactMap { $0["final"] })
-    let proven: [String] = ["proven"] + deadlines.map { Self.cell($0["proven"]?["share"]) }
+    let window = report.window
+    guard window.samples > 0 else { return [] }
+    let final = Self.shareRows("final", report.deadlines.map { ($0.final.share, $0.final.low, $0.final.high) })
+    let proven = ["proven"] + report.deadlines.map { Self.cell($0.proven.share) }
     // With probes, theirs is the interval to rely on.
-    let rows: [[String]] = final.prefix(report.list("probes").isEmpty ? 3 : 1) + [proven]
-    let seconds: Int64 = Int64(exactly: (window.number("seconds") ?? 0).rounded(.up)) ?? 0
-    let counts: String = """
-      \(HumanText.count(window.count("clients"))) from clients and \(HumanText.count(window.count("own"))) of its \
-      own in \(ReliabilityText.duration(seconds)); \(window.text("unfinished")) unfinished, \
-      \(window.text("refused")) refused
+    let rows: [[String]] = final.prefix(report.probes.isEmpty ? 3 : 1) + [proven]
+    let seconds = Int64(exactly: window.seconds.rounded(.up)) ?? 0
+    let counts = """
+      \(HumanText.count(window.clients)) from clients and \(HumanText.count(window.own)) of its own in \
+      \(ReliabilityText.duration(seconds)); \(window.unfinished) unfinished, \(window.refused) refused
       """
     // These quantiles leave out what is unfinished.
-    let latencies: [(String, String?)] = ["final", "proven"].map {
-      ($0, report[$0]?.number("p50Milliseconds") == nil ? nil : Self.quantiles(report[$0]))
+    let latencies = [("final", report.final), ("proven", report.proven)].map { name, quantiles in
+      (name, quantiles.p50Milliseconds == nil ? nil : Self.quantiles(quantiles))
     }
-    let facts: [(String, String?)] = [("accepted", counts)] + latencies
-    return [table("% ACCEPTED WITHIN", rows, style), Self.render(facts, style)]
+    return [table("% ACCEPTED WITHIN", rows, style), Self.render([("accepted", counts)] + latencies, style)]
   }
 
   // MARK: Blocks, margin and tuning
 
   private func context(_ style: Style) -> String {
-    let addOns: [String] = outages.map { (underlying: String, record: JSONValue) -> String in
-      func percent(_ key: String) -> String { OutageAddOnView.percent(record.count(key)) }
-      let changes: Bool = record["nextAddOnPpm"]?.integer.map { $0 != record.count("addOnPpm") } ?? false
-      return "\(underlying) \(percent("addOnPpm"))" + (changes ? " (next \(percent("nextAddOnPpm")))" : "")
+    let addOns = outages.map { (record: ChainReliabilityDocument) -> String in
+      let next = record.nextAddOnPpm == record.addOnPpm ? "" : " (next \(OutageAddOnView.percent(record.nextAddOnPpm)))"
+      return "\(record.underlying) \(OutageAddOnView.percent(record.addOnPpm))" + next
     }
-    let blocks: String? = report["blocks"].flatMap { (blocks: JSONValue) -> String? in
-      guard blocks.count("final") > 0 else { return nil }
-      return
-        "\(HumanText.count(blocks.count("final"))) since start; \(HumanText.count(blocks.count("viewsSkipped"))) of "
-        + "\(HumanText.count(blocks.count("viewsEntered"))) leaders' turns skipped"
-    }
+    let blocks = """
+      \(HumanText.count(report.blocks.final)) since start; \(HumanText.count(report.blocks.viewsSkipped)) of \
+      \(HumanText.count(report.blocks.viewsEntered)) leaders' turns skipped
+      """
     return Self.render(
       [
         ("outage add-on", addOns.isEmpty ? nil : addOns.joined(separator: ", ")),
-        ("blocks", blocks), ("tuning", tuning?["mode"]?.string),
+        ("blocks", report.blocks.final > 0 ? blocks : nil), ("tuning", tuning?.mode),
       ], style)
   }
 
@@ -213,35 +199,31 @@ struct ReliabilityView {
   /// A column for each deadline.
   private func table(_ title: String, _ rows: [[String]], _ style: Style) -> String {
     guard !rows.isEmpty else { return "" }
-    let columns: [TextTable.Column] = report.list("deadlines").map {
-      TextTable.Column(ReliabilityText.deadline($0.count("milliseconds")), .right)
-    }
+    let columns = report.deadlines.map { TextTable.Column(ReliabilityText.deadline($0.milliseconds), .right) }
     var table: TextTable = TextTable([TextTable.Column(Self.padded(title, to: 18))] + columns)
     for row in rows { table.add(row.prefix(columns.count + 1).map { TextTable.Cell($0) }) }
     return table.render(style: style)
   }
 
-  private static func shareRows(_ name: String, _ shares: [JSONValue]) -> [[String]] {
+  private static func shareRows(_ name: String, _ estimates: [Estimate]) -> [[String]] {
     [
-      [name] + shares.map { cell($0["share"]) }, ["  95 % lower bound"] + shares.map { cell($0["low"]) },
-      ["  95 % upper bound"] + shares.map { cell($0["high"], roundingUp: true) },
+      [name] + estimates.map { cell($0.share) }, ["  95 % lower bound"] + estimates.map { cell($0.low) },
+      ["  95 % upper bound"] + estimates.map { cell($0.high, roundingUp: true) },
     ]
   }
 
-  private static func cell(_ share: JSONValue?, roundingUp: Bool = false) -> String {
-    Decimal.parse(share?.string ?? "", scale: 6).map { ReliabilityText.cell($0, roundingUp: roundingUp) } ?? "-"
+  private static func cell(_ share: String?, roundingUp: Bool = false) -> String {
+    millionths(share).map { ReliabilityText.cell($0, roundingUp: roundingUp) } ?? "-"
   }
 
-  /// Nil before the first probe.
-  private static func quantiles(_ value: JSONValue?) -> String? {
-    let quantiles: [(name: String, milliseconds: Double?)] = [
-      ("median", "p50"), ("p90", "p90"), ("p99", "p99"), ("p99.9", "p999"),
+  private static func millionths(_ share: String?) -> Int64? { share.flatMap { Decimal.parse($0, scale: 6) } }
+
+  private static func quantiles(_ latency: ReliabilityDocument.Quantiles) -> String {
+    let quantiles = [
+      ("median", latency.p50Milliseconds), ("p90", latency.p90Milliseconds), ("p99", latency.p99Milliseconds),
+      ("p99.9", latency.p999Milliseconds),
     ]
-    .map { ($0, value?.number($1 + "Milliseconds")) }
-    guard value?.object != nil else { return nil }
-    return quantiles.map { (name: String, milliseconds: Double?) -> String in
-      name + " " + (milliseconds.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }.map(HumanText.duration) ?? "never")
-    }.joined(separator: ", ")
+    return quantiles.map { "\($0) \($1.flatMap(HumanText.duration(milliseconds:)) ?? "never")" }.joined(separator: ", ")
   }
 
   /// Names in one column and wrapped values in the next. A nil value has no line.
@@ -274,11 +256,4 @@ struct ReliabilityView {
     }
     return lines + [String(rest)]
   }
-}
-
-extension JSONValue {
-  fileprivate func list(_ key: String) -> [JSONValue] { self[key]?.array ?? [] }
-  fileprivate func count(_ key: String) -> Int64 { self[key]?.integer ?? 0 }
-  fileprivate func number(_ key: String) -> Double? { Double(text(key)) }
-  fileprivate func millionths(_ key: String) -> Int64? { Decimal.parse(text(key), scale: 6) }
 }

@@ -13,29 +13,27 @@ struct SealingQuery: AsyncParsableCommand {
 
   @OptionGroup var query: QueryOptions
 
-  func run() async throws { query.print(try await query.read(RequestPath("sealing")), Self.render) }
+  func run() async throws { try await query.show(SealingDocument.self, at: RequestPath("sealing"), Self.render) }
 
-  private static func render(_ document: JSONValue, _ style: Style) -> String {
-    func text(_ name: String) -> String { printable(document.text(name)) }
-    var facts: Facts = Facts()
-    if document["key"]?.string == nil {
-      let reason: String = SealingDocument.Reason(rawValue: text("reason"))?.explanation ?? text("reason")
-      facts.add("sealing", TextTable.Cell("unavailable: \(reason)", .yellow))
-    } else {
+  private static func render(_ sealing: SealingDocument, _ style: Style) -> String {
+    var facts = Facts()
+    if let key = sealing.key {
       facts.add("sealing", TextTable.Cell("available", .green))
-      facts.add("key", text("key"))
-      facts.add("generation", text("generation"))
-      facts.add("threshold", "\(text("threshold")) of the \(text("holders")) validators that hold a share")
+      facts.add("key", key)
+      facts.add("generation", sealing.generation.map { String($0) })
+      if let threshold = sealing.threshold, let holders = sealing.holders {
+        facts.add("threshold", "\(threshold) of the \(holders) validators that hold a share")
+      }
+    } else {
+      facts.add("sealing", TextTable.Cell("unavailable: \(sealing.reason?.explanation ?? "")", .yellow))
     }
-    if document["enabled"]?.bool == true {
-      facts.add("fee", "\(HumanText.decimal(text("fee"))) USD per 256 bytes")
-      facts.add("window", "at least \(text("windowMilliseconds")) ms between batches")
-      facts.add("queued", text("queued"))
+    if sealing.enabled {
+      facts.add("fee", "\(HumanText.decimal(sealing.fee)) USD per 256 bytes")
+      facts.add("window", "at least \(sealing.windowMilliseconds) ms between batches")
+      facts.add("queued", String(sealing.queued))
     }
-    if document["locked"]?.bool == true { facts.add("batch", TextTable.Cell("closed, waiting to be opened", .yellow)) }
-    if let height: Int64 = document["proof"]?["certificate"]?["height"]?.integer {
-      facts.add("proof", "certificate of height \(height); --json prints it")
-    }
+    if sealing.locked { facts.add("batch", TextTable.Cell("closed, waiting to be opened", .yellow)) }
+    facts.add(sealing.proof)
     return facts.render(style: style)
   }
 }

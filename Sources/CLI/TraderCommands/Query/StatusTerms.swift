@@ -6,27 +6,25 @@ import CommandKit
 import Platform
 
 struct StatusTerms {
-  private let status: JSONValue
+  private let status: StatusDocument
   private let isExplained: Bool
 
-  init(_ status: JSONValue, isExplained: Bool) {
+  init(_ status: StatusDocument, isExplained: Bool) {
     self.status = status
     self.isExplained = isExplained
   }
 
   func addView(to facts: inout Facts) {
-    let view = status.text("view")
-    let epoch = status.text("epoch")
-    guard isExplained else { return facts.add("view, epoch", "\(view), \(epoch)") }
-    facts.add("view", "\(view) (a view is one leader's turn to propose a block)")
-    facts.add("epoch", "\(epoch) (an epoch is a run of blocks with one set of validators)")
+    guard isExplained else { return facts.add("view, epoch", "\(status.view), \(status.epoch)") }
+    facts.add("view", "\(status.view) (a view is one leader's turn to propose a block)")
+    facts.add("epoch", "\(status.epoch) (an epoch is a run of blocks with one set of validators)")
   }
 
   /// Nothing for a node that needs no share.
   func addShares(to facts: inout Facts) {
-    guard let shares = status["shares"], let own = shares["own"]?.string else { return }
-    let holders = shares["holders"]?.integer
-    let threshold = shares.text("threshold")
+    guard let shares = status.shares, let own = shares.own else { return }
+    let holders = shares.holders
+    let threshold = shares.threshold.map { String($0) } ?? ""
     guard isExplained else {
       return facts.add("shares", "own \(own)" + (holders.map { "; \($0) holders, \(threshold) must sign" } ?? ""))
     }
@@ -37,22 +35,18 @@ struct StatusTerms {
   }
 
   func addFallback(to facts: inout Facts) {
-    guard let member = status["fallback"],
-      let fallback = JSONText.parse(FallbackDocument.self, Array(JSONText.render(member).utf8))
-    else { return }
+    let fallback = status.fallback
     let meaning = isExplained ? " (it elects leaders at random when the scheduled ones keep timing out)" : ""
     facts.add("fallback", TextTable.Cell(fallback.summary + meaning, fallback.active ? .yellow : nil))
   }
 
   func addViewCounts(to facts: inout Facts) {
-    guard let totals = status["totals"] else { return }
-    let kinds: [(key: String, short: String, explained: String)] = [
-      ("fastFinal", "fast", "final after one round of votes"), ("slowFinal", "slow", "after two"),
-      ("viewsSkipped", "skipped", "skipped without a block"),
+    let totals = status.totals
+    let kinds: [(count: UInt64, short: String, explained: String)] = [
+      (totals.fastFinal, "fast", "final after one round of votes"), (totals.slowFinal, "slow", "after two"),
+      (totals.viewsSkipped, "skipped", "skipped without a block"),
     ]
-    let counts = kinds.compactMap { kind in
-      totals[kind.key]?.integer.map { "\(HumanText.count($0)) \(isExplained ? kind.explained : kind.short)" }
-    }
+    let counts = kinds.map { "\(HumanText.count($0.count)) \(isExplained ? $0.explained : $0.short)" }
     facts.add(isExplained ? "leaders' turns" : "views", counts.joined(separator: ", "))
   }
 }

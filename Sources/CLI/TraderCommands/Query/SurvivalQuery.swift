@@ -7,6 +7,7 @@ import CommandKit
 import Glibc
 import Platform
 import Primitives
+import Server
 import Survival
 
 extension QueryCommand {
@@ -36,78 +37,78 @@ extension QueryCommand {
     func run() async throws {
       let id: AccountID = try KeyLocator(socket: query.socket.socket).account(account)
       let path: RequestPath = RequestPath("accounts", id.hex, "survival").with("reaction", String(milliseconds))
-      query.print(try await query.read(path), SurvivalScreen.render)
+      try await query.show(SurvivalDocument.self, at: path, SurvivalScreen.render)
     }
   }
 }
 
 enum SurvivalScreen {
-  static func render(_ document: JSONValue, _ style: Style) -> String {
-    let figures: [(name: String, figure: JSONValue)] = ["hedge", "liquidation"].compactMap { name in
-      document[name].flatMap { $0.object == nil ? nil : (name, $0) }
-    }
-    guard let hedge = figures.first?.figure else { return "No estimate: \(printable(document.text("reason"))).\n" }
-    let markets: [JSONValue] = document["markets"]?.array ?? []
-    var text: String = headline(hedge, hasRisk: !markets.isEmpty) + "\n\n"
-    text += table(figures, markets: markets).render(style: style) + "\n"
-    if markets.count > 1 { text += "Each move uses up that underlying's share of the buffer.\n\n" }
-    if let reason = document["reason"]?.string { text += "No liquidation figure: \(printable(reason)).\n\n" }
-    return text + assumptions(document, markets: markets).render(style: style) + "\n"
+  private typealias Column = (name: String, figure: SurvivalDocument.Figure)
+
+  static func render(_ document: SurvivalDocument, _ style: Style) -> String {
+    guard let hedge = document.hedge else { return "No estimate: \(printable(document.reason ?? "")).\n" }
+    var figures: [Column] = [("hedge", hedge)]
+    if let liquidation = document.liquidation { figures.append(("liquidation", liquidation)) }
+    var text = headline(hedge, hasRisk: !document.markets.isEmpty) + "\n\n"
+    text += table(figures, markets: document.markets).render(style: style) + "\n"
+    if document.markets.count > 1 { text += "Each move uses up that underlying's share of the buffer.\n\n" }
+    if let reason = document.reason { text += "No liquidation figure: \(printable(reason)).\n\n" }
+    return text + assumptions(document).render(style: style) + "\n"
       + "This is advice from a model, not a guarantee. It assumes that a hedge can be\n"
       + "filled. The stressed figures triple the volatility.\n"
   }
 
-  private static func headline(_ hedge: JSONValue, hasRisk: Bool) -> String {
-    if hedge.text("buffer").hasPrefix("-") { return "Equity is already below the maintenance margin." }
+  private static func headline(_ hedge: SurvivalDocument.Figure, hasRisk: Bool) -> String {
+    if hedge.buffer.hasPrefix("-") { return "Equity is already below the maintenance margin." }
     guard hasRisk else { return "No price move can take this account below its maintenance margin." }
-    return "The margin buffer lasts until a hedge is final with probability \(percent(hedge.text("probability")))."
+    return "The margin buffer lasts until a hedge is final with probability \(percent(hedge.probability))."
   }
 
-  private static func table(_ figures: [(name: String, figure: JSONValue)], markets: [JSONValue]) -> TextTable {
+  private static func table(_ figures: [Column], markets: [SurvivalDocument.Market]) -> TextTable {
     var table: TextTable = TextTable([.init("")] + figures.map { .init($0.name.uppercased()) })
-    func row(_ title: String, _ cell: (JSONValue) -> String) {
+    func row(_ title: String, _ cell: (SurvivalDocument.Figure) -> String) {
       table.add(([title] + figures.map { cell($0.figure) }).map { TextTable.Cell($0) })
     }
     table.add(
       (["equity stays above"] + ["maintenance margin", "zero"].prefix(figures.count)).map { TextTable.Cell($0) })
-    row("buffer") { dollars($0.text("buffer")) + " USD" }
+    row("buffer") { dollars($0.buffer) + " USD" }
     for (place, market) in markets.enumerated() {
-      for (direction, verb, range) in [("Up", "rises", 900), ("Down", "falls", 99)] {
-        row("gone if \(market.text("underlying")) \(verb)") { figure in
-          let moves: [JSONValue] = figure["underlyings"]?.array ?? []
-          guard !figure.text("buffer").hasPrefix("-"), place < moves.count else { return "already gone" }
-          guard let logarithm = Double(moves[place].text("move" + direction)) else { return "not within \(range) %" }
-          return change(logarithm) + " to " + dollars(moves[place].text("index" + direction))
-        }
-      }
+      row("gone if \(market.underlying) rises") { fatalMove($0, at: place, isRise: true) }
+      row("gone if \(market.underlying) falls") { fatalMove($0, at: place, isRise: false) }
     }
-    row("survival") { percent($0.text("probability")) }
-    row("survival, stressed") { percent($0.text("stressed")) }
+    row("survival") { percent($0.probability) }
+    row("survival, stressed") { percent($0.stressed) }
     return table
   }
 
-  private static func assumptions(_ document: JSONValue, markets: [JSONValue]) -> Facts {
-    func duration(_ milliseconds: JSONValue?) -> String {
-      let value: Double = milliseconds?.scalarText.flatMap { Double($0) } ?? 0
-      return HumanText.duration(Int64(exactly: (value * 1e6).rounded()) ?? 0)
+  /// The move of the underlying at `place` that uses up the buffer.
+  private static func fatalMove(_ figure: SurvivalDocument.Figure, at place: Int, isRise: Bool) -> String {
+    guard !figure.buffer.hasPrefix("-"), place < figure.underlyings.count else { return "already gone" }
+    let moves = figure.underlyings[place]
+    guard let logarithm = (isRise ? moves.moveUp : moves.moveDown).flatMap({ Double($0) }) else {
+      return isRise ? "not within 900 %" : "not within 99 %"
     }
-    var facts: Facts = Facts()
-    facts.add("reaction", duration(document["reactionMilliseconds"]))
-    let latency: JSONValue = document["latency"] ?? .null
-    let samples: String = HumanText.count(latency["samples"]?.integer ?? 0)
-    let spread: String =
-      "median \(duration(latency["p50Milliseconds"])), longest \(duration(latency["maxMilliseconds"]))"
-    switch latency.text("source") {
+    return change(logarithm) + " to " + dollars((isRise ? moves.indexUp : moves.indexDown) ?? "")
+  }
+
+  private static func assumptions(_ document: SurvivalDocument) -> Facts {
+    func duration(_ milliseconds: Double) -> String { HumanText.duration(milliseconds: milliseconds) ?? "-" }
+    var facts = Facts()
+    facts.add("reaction", duration(Double(document.reactionMilliseconds)))
+    let latency = document.latency
+    let samples = HumanText.count(latency.samples)
+    let spread = "median \(duration(latency.p50Milliseconds)), longest \(duration(latency.maxMilliseconds))"
+    switch latency.source {
     case "probes": facts.add("latency", "\(spread) in \(samples) probes")
     case "orders": facts.add("latency", "\(spread) in \(samples) orders; no probes")
-    default: facts.add("latency", "\(duration(latency["p50Milliseconds"])) assumed: this node has measured none")
+    default: facts.add("latency", "\(duration(latency.p50Milliseconds)) assumed: this node has measured none")
     }
-    for market in markets {
-      let volatility: Int64 = Decimal.parse(market.text("volatility"), scale: 6) ?? 0
+    for market in document.markets {
+      let volatility = Decimal.parse(market.volatility, scale: 6) ?? 0
       facts.add(
-        market.text("underlying"),
-        "index \(dollars(market.text("index"))), volatility \(Decimal.format(volatility / 1_000, scale: 1)) %, "
-          + "prices \(duration(market["priceAgeMilliseconds"])) old")
+        market.underlying,
+        "index \(dollars(market.index)), volatility \(Decimal.format(volatility / 1_000, scale: 1)) %, "
+          + "prices \(duration(Double(market.priceAgeMilliseconds))) old")
     }
     return facts
   }

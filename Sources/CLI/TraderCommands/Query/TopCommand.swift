@@ -40,8 +40,8 @@ struct TopCommand: AsyncParsableCommand {
   }
 
   private func look(_ api: NodeAPI) async throws -> TopView.Look {
-    func read(_ noun: String) async throws -> JSONValue {
-      try await api.read(RequestPath(noun).with("consistency", "local"), timeout: .seconds(3))
+    func read<Document: Decodable>(_ noun: String) async throws -> NodeAnswer<Document> {
+      try await api.answer(Document.self, at: RequestPath(noun).with("consistency", "local"), timeout: .seconds(3))
     }
     return TopView.Look(
       at: Clock.monotonic, status: try await read("status"), validators: try await read("validators"),

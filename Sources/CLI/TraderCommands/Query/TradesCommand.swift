@@ -1,10 +1,12 @@
 // `novation trades`: the last trades of an instrument, or all trades as they become final.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
 import Platform
 import Primitives
+import Server
 import Synchronization
 
 struct TradesCommand: AsyncParsableCommand {
@@ -25,28 +27,31 @@ struct TradesCommand: AsyncParsableCommand {
   func run() async throws {
     guard options.watch else {
       let path = page.narrow(RequestPath("trades", instruments[0])).with("consistency", "local")
-      return try await options.run(
-        { try await options.socket.api.readHistory(path, timeout: .seconds(5)) }, page.trades)
+      let api = options.socket.api
+      return try await options.run({ try await api.readHistory(TradesDocument.self, at: path, timeout: .seconds(5)) }) {
+        MarketView.trades($0.document.trades, $1)
+          + PageOptions.footer(next: $0.document.next, $0.document.coverage, of: "trades", $1)
+      }
     }
     let tape = TradeTape()
     guard options.isLive else { return try await read(into: tape, from: nil) }
     // A screen begins with the latest trades.
-    let ledger = try await options.read(RequestPath("events").with("to", "0"))
-    let head = ledger["head"]?.integer ?? 0
-    let first = max(ledger["first"]?.integer ?? 1, head.saturatingAdding(-Self.blocksBefore))
+    let ledger = try await options.read(EventsDocument.self, at: RequestPath("events").with("to", "0")).document
+    let head = ledger.head
+    let first = max(ledger.first, head - min(head, Self.blocksBefore))
     let reader = Task { [self] in try await read(into: tape, from: String(first)) }
     defer { reader.cancel() }
-    try await options.run({
+    try await options.refresh.drawRepeatedly({
       for _ in 0..<50 where tape.height < head && tape.failure == nil { try await Task.sleep(for: .milliseconds(20)) }
       if let failure = tape.failure { throw failure }
-      return ["trades": .array(tape.newest)]
-    }) { document, style in
+      return tape.newest
+    }) { rows, style, _ in
       style(.bold, instruments.isEmpty ? "all trades" : printable(instruments.joined(separator: ", "))) + "\n"
-        + MarketView.tape(document, style)
+        + TapeRow.table(rows, style)
     }
   }
 
-  private static let blocksBefore: Int64 = 1000
+  private static let blocksBefore: UInt64 = 1000
 
   /// Follows the stream for ever, or until enough trades were printed; from the next block on, or from an earlier one.
   private func read(into tape: TradeTape, from height: String?) async throws {
@@ -73,20 +78,12 @@ struct TradesCommand: AsyncParsableCommand {
       if let height = event.id.flatMap({ UInt64($0) }) { tape.reached(height) }
       return false
     }
-    guard let trade = JSONText.parse(JSONValue.self, Array(event.data.utf8)), tape.add(trade, id: event.id ?? "") else {
-      return false
-    }
-    guard !options.isLive else { return false }
+    let rows = TapeRow.rows(of: event)
+    guard !rows.isEmpty, tape.add(rows, id: event.id ?? ""), !options.isLive else { return false }
     if options.json {
-      Terminal.output.line(JSONText.render(trade, pretty: false))
+      Terminal.output.line(JSONText.render(event.document(JSONValue.self), pretty: false))
     } else {
-      for row in trade.withLegs {
-        let words: [String] = [
-          HumanText.time(row.tradeTime), row.tradedName, row.text("takerSide"), row.amount("quantity"),
-          row.amount("price"), row.isLeg ? "leg" : "",
-        ]
-        Terminal.output.line(words.filter { !$0.isEmpty }.map(printable).joined(separator: "  "))
-      }
+      for row in rows { Terminal.output.line(row.line) }
     }
     return tape.count >= options.count ?? .max || Terminal.isOutputOver
   }
@@ -96,17 +93,17 @@ struct TradesCommand: AsyncParsableCommand {
 private final class TradeTape: Sendable {
   private static let kept = 200
   private struct Content {
-    var trades: [JSONValue] = []
+    var trades: [[TapeRow]] = []
     var ids: [String] = []
     var count: UInt64 = 0
-    var height: Int64 = 0
+    var height: UInt64 = 0
     var failure: CommandFailure?
   }
 
   private let content = Mutex(Content())
 
   /// False for one that came before.
-  func add(_ trade: JSONValue, id: String) -> Bool {
+  func add(_ trade: [TapeRow], id: String) -> Bool {
     content.withLock { content in
       guard !content.ids.contains(id) else { return false }
       content.trades.insert(trade, at: 0)
@@ -120,47 +117,11 @@ private final class TradeTape: Sendable {
     }
   }
 
-  func reached(_ height: UInt64) { content.withLock { $0.height = Int64(clamping: height) } }
+  func reached(_ height: UInt64) { content.withLock { $0.height = height } }
   /// Of the last block that was read whole.
-  var height: Int64 { content.withLock { $0.height } }
+  var height: UInt64 { content.withLock { $0.height } }
   func failed(_ failure: CommandFailure?) { content.withLock { $0.failure = failure } }
   var failure: CommandFailure? { content.withLock { $0.failure } }
-  var newest: [JSONValue] { content.withLock { $0.trades } }
+  var newest: [TapeRow] { content.withLock { Array($0.trades.joined()) } }
   var count: UInt64 { content.withLock { $0.count } }
-}
-
-extension PageOptions {
-  func trades(_ document: JSONValue, _ style: Style) -> String {
-    MarketView.trades(document, style) + Self.footer(document, of: "trades", style)
-  }
-}
-
-extension MarketView {
-  /// Trades of several instruments.
-  static func tape(_ document: JSONValue, _ style: Style) -> String {
-    let trades = document["trades"]?.array ?? []
-    guard !trades.isEmpty else { return "no trades yet\n" }
-    var table = TextTable([
-      .init("TIME"), .init("INSTRUMENT"), .init("TAKER"), .init("PRICE", .exactMoney), .init("QUANTITY", .decimal),
-      .init(""),
-    ])
-    for trade in trades.flatMap(\.withLegs) {
-      let side = trade.text("takerSide")
-      table.add([
-        .init(HumanText.time(trade.tradeTime)), .init(trade.tradedName),
-        .init(side, side == "buy" ? .green : .red), .init(HumanText.decimal(trade.text("price"))),
-        .init(HumanText.decimal(trade.text("quantity"))), .init(trade.isLeg ? "leg" : ""),
-      ])
-    }
-    return table.render(style: style)
-  }
-}
-
-extension JSONValue {
-  /// The trade of a whole combo has no instrument or time of its own.
-  fileprivate var tradedName: String { self["instrument"]?.string ?? text("combo") }
-  fileprivate var tradeTime: String { self["time"]?.string ?? legs.first?.text("time") ?? "" }
-  fileprivate var isLeg: Bool { self["instrument"] != nil && self["combo"] != nil }
-  fileprivate var withLegs: [JSONValue] { [self] + legs.filter(\.isLeg) }
-  private var legs: [JSONValue] { self["legs"]?.array ?? [] }
 }

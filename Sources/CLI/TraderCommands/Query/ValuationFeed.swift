@@ -17,7 +17,7 @@ final class ValuationFeed: Sendable {
     var subscription = EventSubscription(target: path.description)
     do {
       try await subscription.follow(client, isPatient: isPatient, trouble: note) { event in
-        if let valuation = JSONText.parse(ExpiryValuation.self, Array(event.data.utf8)) {
+        if let valuation = event.document(ExpiryValuation.self) {
           state.withLock { $0.expiries[valuation.expiry] = valuation }
         }
         return true

@@ -1,5 +1,6 @@
 // Commands that show something once, or again and again with --watch.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -16,7 +17,7 @@ struct WatchOptions: ParsableArguments {
   var isLive: Bool { refresh.isLive(json: json) }
 
   /// Shows what `look` finds, once or until the end.
-  func run(_ look: () async throws -> JSONValue, _ render: (JSONValue, Style) -> String) async throws {
+  func run<Look: Encodable>(_ look: () async throws -> Look, _ render: (Look, Style) -> String) async throws {
     guard isLive else {
       guard watch else { return show(try await look(), render, pretty: true) }
       return try await refresh.printRepeatedly(isPatient: false) { show(try await look(), render, pretty: false) }
@@ -24,7 +25,7 @@ struct WatchOptions: ParsableArguments {
     try await refresh.drawRepeatedly(look) { document, style, _ in render(document, style) }
   }
 
-  private func show(_ document: JSONValue, _ render: (JSONValue, Style) -> String, pretty: Bool) {
+  private func show<Look: Encodable>(_ document: Look, _ render: (Look, Style) -> String, pretty: Bool) {
     if json {
       Terminal.output.line(JSONText.render(document, pretty: pretty))
     } else {
@@ -33,8 +34,8 @@ struct WatchOptions: ParsableArguments {
   }
 
   /// State of this node, which is what market data is.
-  func read(_ path: RequestPath) async throws -> JSONValue {
-    try await socket.api.read(path.with("consistency", "local"), timeout: .seconds(5))
+  func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws -> NodeAnswer<Document> {
+    try await socket.api.answer(type, at: path.with("consistency", "local"), timeout: .seconds(5))
   }
 }
 
@@ -61,10 +62,14 @@ struct BookCommand: AsyncParsableCommand {
   @OptionGroup var options: WatchOptions
 
   func run() async throws {
-    let path = book.path
-    try await options.run({ try await options.read(path) }) { book, style in
-      MarketView.book(book, style)
-        + style(.dim, "at height \(book["height"]?.integer ?? 0), local") + "\n"
+    if book.orders {
+      try await options.run({ try await options.read(OrderBookReadDocument.self, at: book.path) }) {
+        BookView(orders: $0.document).render($1)
+      }
+    } else {
+      try await options.run({ try await options.read(BookDocument.self, at: book.path) }) {
+        BookView(levels: $0.document).render($1)
+      }
     }
   }
 }
@@ -90,10 +95,11 @@ struct ChainCommand: AsyncParsableCommand {
     }
     defer { reader.cancel() }
     try await options.run({
-      let instruments = try await options.read(RequestPath("instruments").with("underlying", underlying))
-      let oracle = try await options.read(RequestPath("oracle"))
+      let listing = RequestPath("instruments").with("underlying", underlying)
+      let instruments = try await options.read(InstrumentsDocument.self, at: listing).document.instruments
+      let oracle = try await options.read(OracleDocument.self, at: RequestPath("oracle")).document
       let market = await MarketWarnings(asking: options.socket.api, underlying: underlying.uppercased())
-      let valuations = try await feed.valuations(awaiting: OptionChain.pricedExpiries(in: instruments))
+      let valuations = try await feed.valuations(awaiting: OptionChain.pricedExpiries(of: instruments))
       let chain = OptionChain(
         instruments: instruments, oracle: oracle, warnings: market.sentences, valuations: valuations)
       return try chain.document(underlying.uppercased(), expiry: expiry?.uppercased())

@@ -1,5 +1,6 @@
 // `novation account sub open|list|id` and `novation account accept`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -53,27 +54,26 @@ struct AccountCommand: AsyncParsableCommand {
 
     func run() async throws {
       let main = try await query.account(account)
-      var found: [JSONValue] = []
-      for entry in main["subAccounts"]?.array ?? [] {
-        let sub = try await query.account(entry.text("account"))
+      var found: [SubAccountList.Entry] = []
+      for sub in main.document.subAccounts {
+        let margin = try await query.account(sub.account).document.margin
         found.append(
-          .object([
-            "number": entry["number"] ?? .null, "account": .string(entry.text("account")),
-            "equity": sub["margin"]?["equity"] ?? .null, "excess": sub["margin"]?["excess"] ?? .null,
-            "outageAddOn": sub["margin"]?["outageAddOn"] ?? .null,
-          ]))
+          .init(
+            number: sub.number, account: sub.account, equity: margin.equity, excess: margin.excess,
+            outageAddOn: margin.outageAddOn))
       }
-      query.print(
-        main.keeping(["account", "height", "stateRoot", "consistency"], with: ["subAccounts": .array(found)])
-      ) { style in
+      let list = SubAccountList(
+        account: main.document.account, subAccounts: found, height: main.document.height,
+        stateRoot: main.document.stateRoot, consistency: main.document.consistency)
+      query.print(main, json: { _ in list }) { _, style in
         guard !found.isEmpty else { return "no sub-accounts\n" }
         var table = TextTable([
           .init("NUMBER", .right), .init("ACCOUNT"), .init("EQUITY", .money), .init("EXCESS MARGIN", .money),
         ])
         for entry in found {
           table.add([
-            .init(entry.text("number")), .init(entry.text("account")), .init(HumanText.decimal(entry.text("equity"))),
-            .init(HumanText.decimal(entry.text("excess"))),
+            .init(number: entry.number), .init(entry.account), .init(decimal: entry.equity),
+            .init(decimal: entry.excess),
           ])
         }
         return table.render(style: style)
@@ -156,4 +156,21 @@ struct AccountCommand: AsyncParsableCommand {
       }
     }
   }
+}
+
+/// What `novation account sub list --json` prints.
+private struct SubAccountList: Encodable {
+  struct Entry: Encodable {
+    let number: UInt8
+    let account: String
+    let equity: String
+    let excess: String
+    let outageAddOn: String
+  }
+
+  let account: String
+  let subAccounts: [Entry]
+  let height: UInt64
+  let stateRoot: String
+  let consistency: String
 }

@@ -1,5 +1,6 @@
 // `novation combo create|place|cancel|list`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -60,7 +61,7 @@ struct ComboCommand: AsyncParsableCommand {
       commandName: "list", abstract: "List all combos with their legs and best prices.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      query.print(try await query.read(RequestPath("combos")), MarketView.combos)
+      try await query.show(CombosDocument.self, at: RequestPath("combos"), MarketView.combos)
     }
   }
 }

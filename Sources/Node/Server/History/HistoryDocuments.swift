@@ -91,7 +91,7 @@ package struct CoverageDocument: Codable, Sendable {
 
 package struct OrderHistoryDocument: Codable, Sendable {
   package let account: String
-  package let orders: [AccountOrderDocument]
+  package var orders: [AccountOrderDocument]
   @Nullable package var next: String?
   package let coverage: CoverageDocument
   package let height: UInt64
