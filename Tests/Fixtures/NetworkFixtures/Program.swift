@@ -80,52 +80,14 @@ enum Program {
   ) -> Result {
     guard let folder = TemporaryFolder() else { return Result(code: 127, output: "", error: "no folder") }
     defer { folder.remove() }
-    let files = (out: folder.path("out"), error: folder.path("error"), input: folder.path("in"))
     if let input { folder.write("in", input) }
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_addopen(&actions, 0, input == nil ? "/dev/null" : files.input, O_RDONLY, 0)
-    posix_spawn_file_actions_addopen(&actions, 1, files.out, O_WRONLY | O_CREAT, 0o600)
-    posix_spawn_file_actions_addopen(&actions, 2, files.error, O_WRONLY | O_CREAT, 0o600)
-    var pid = pid_t()
-    guard spawn(&pid, path, [path] + arguments, environment + variables(for: arguments), &actions) == 0 else {
-      return Result(code: 127, output: "", error: "cannot start \(path)")
-    }
-    let code = wait(for: pid, seconds: seconds)
+    let process = try? ChildProcess(
+      [path] + arguments, environment: environment + variables(for: arguments),
+      input: input == nil ? "/dev/null" : folder.path("in"), output: folder.path("out"), error: folder.path("error"))
+    guard let process else { return Result(code: 127, output: "", error: "cannot start \(path)") }
+    let code = process.waitForExit(seconds: seconds) ?? 124
+    process.end()
     return Result(code: code, output: folder.read("out"), error: folder.read("error"))
-  }
-
-  private static func spawn(
-    _ pid: inout pid_t, _ path: String, _ arguments: [String], _ environment: [String],
-    _ actions: inout posix_spawn_file_actions_t
-  ) -> Int32 {
-    var attributes = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    var none = sigset_t()
-    sigemptyset(&none)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-    let words = arguments.map { strdup($0) } + [nil]
-    let variables = environment.map { strdup($0) } + [nil]
-    defer { for word in words + variables { free(word) } }
-    return posix_spawn(&pid, path, &actions, &attributes, words, variables)
-  }
-
-  private static func wait(for pid: pid_t, seconds: Double) -> Int32 {
-    let began: Double = Moment.now
-    let deadline = began + seconds
-    var status: Int32 = 0
-    while waitpid(pid, &status, WNOHANG) == 0 {
-      if Moment.now > deadline {
-        kill(pid, SIGKILL)
-        waitpid(pid, &status, 0)
-        return 124
-      }
-      usleep(UInt32(min(0.1, max(0.003, (Moment.now - began) / 16)) * 1e6))
-    }
-    return status & 0x7f == 0 ? status >> 8 & 0xff : 128 + status & 0x7f
   }
 }
 

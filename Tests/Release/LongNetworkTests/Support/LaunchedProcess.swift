@@ -8,7 +8,7 @@ import Testing
 
 /// The process is killed when the last reference goes.
 final class LaunchedProcess {
-  private let process: Process = Process()
+  private let process: ChildProcess
   private let logPath: String
   /// Nil unless it runs as under a service manager.
   private let manager: NotifySocket?
@@ -20,28 +20,23 @@ final class LaunchedProcess {
     let name = folder.path(String(UUID().uuidString.prefix(8)))
     logPath = name + ".log"
     manager = isManaged ? NotifySocket(path: name + ".notify") : nil
-    _ = FileManager.default.createFile(atPath: logPath, contents: nil)
-    let variables = Program.commonVariables + [Program.loopbackOnly, "HOME=\(folder.directory)"]
+    let variables =
+      Program.commonVariables + [Program.loopbackOnly, "HOME=\(folder.directory)"]
+      + (isManaged ? ["NOTIFY_SOCKET=\(name).notify"] : [])
     let program = URL(fileURLWithPath: try #require(Program.path)).path
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    // The threads of the test runner block signals, and a child would inherit that.
-    process.arguments =
-      wrapper + ["env", "-i", "--default-signal"] + variables + (isManaged ? ["NOTIFY_SOCKET=\(name).notify"] : [])
-      + [program] + arguments
-    process.standardOutput = FileHandle.nullDevice
-    process.standardError = FileHandle(forWritingAtPath: logPath)
-    try process.run()
+    // The wrappers get the test's own variables, and the executable none of them.
+    process = try ChildProcess(
+      ["/usr/bin/env"] + wrapper + ["env", "-i"] + variables + [program] + arguments,
+      environment: ProcessInfo.processInfo.environment.map { "\($0.key)=\($0.value)" }, error: logPath)
   }
 
-  deinit { if process.isRunning { kill(process.processIdentifier, SIGKILL) } }
-
-  var isRunning: Bool { process.isRunning }
+  var isRunning: Bool { process.exitCode == nil }
   var log: String { TemporaryFolder.contents(of: logPath) }
   var summary: Comment { Comment(rawValue: String(log.suffix(4000))) }
 
   /// Zero once it has ended.
   var threads: Int {
-    (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(process.processIdentifier)/task"))?.count ?? 0
+    (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(process.pid)/task"))?.count ?? 0
   }
 
   /// Waits for the text, but no longer than the process runs.
@@ -57,11 +52,11 @@ final class LaunchedProcess {
   }
 
   /// Waits for its end; nil if it does not end.
-  var exitCode: Int32? { Moment.wait { !isRunning } ? process.terminationStatus : nil }
+  var exitCode: Int32? { process.waitForExit() }
 
   /// Sends SIGTERM, and gives the exit code.
   func stop() -> Int32? {
-    if isRunning { kill(process.processIdentifier, SIGTERM) }
+    process.send(SIGTERM)
     return exitCode
   }
 }
