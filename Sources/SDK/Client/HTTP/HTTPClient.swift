@@ -1,5 +1,12 @@
 // HTTP/1.1 over a Unix socket, TCP or TLS. Connections are kept and used again, one request at a time on each; as many are
 // open as requests run at once. Redirects are not followed.
+//
+// This is not AsyncHTTPClient, although the sources of its version 1.37 need no ICU. It lacks what users rely on:
+// - It takes no resolver. SwiftNIO's own runs all lookups of an event loop on one queue, so a venue whose name resolves slowly
+//   would delay the others. See `HostResolver`.
+// - It reaches a proxy only in plain text, and cannot log in to a SOCKS proxy.
+// - It leaves the check of the server's name to NIOSSL, which accepts a certificate for whichever address the socket is
+//   connected to. See `TLSHandshake`.
 
 import APIModel
 import NIOCore
