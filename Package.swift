@@ -178,8 +178,10 @@ area("Node") {
   // The replica's host, configuration, metrics and price publishing
   module(
     "Node", uses: ["APIModel", "History", "Reliability", "Replica", "ServiceKit", "Statements", "Storage", "Transport"])
+  // The style sheets and scripts of the dashboard and the account page
+  module("PageAssets", as: .embedding(["account.css", "account.js", "dashboard.css", "dashboard.js", "prices.js"]))
   // Routes, streams, the dashboard, the account page and process assembly
-  module("Server", uses: ["HTTPServing", "Node", "ServiceLifecycle", "Stress", "Survival"])
+  module("Server", uses: ["HTTPServing", "Node", "PageAssets", "ServiceLifecycle", "Stress", "Survival"])
   // Daily reports
   module("Reports", uses: ["Node"])
   // Doctor, backup, restore and prune
@@ -262,7 +264,7 @@ testFolder("Fixtures") {
   fixtures("Reliability", uses: ["Reliability"])
   fixtures("Survival", uses: ["Survival"])
   fixtures("Storage", uses: ["Storage"])
-  fixtures("Network", uses: ["Benchmarks"])
+  fixtures("Network", uses: ["Benchmarks", "Yams"])
 }
 testFolder("Fuzz") {
   let decoders = ["Channel", "History", "Reliability", "Replica", "Statements", "Storage"]
@@ -332,6 +334,7 @@ let fetched: [(repository: String, version: Version, products: [String])] = [
   ("hummingbird-project/hummingbird", "2.28.0", ["Hummingbird", "HummingbirdCore"]),
   ("swift-server/swift-service-lifecycle", "2.13.0", ["ServiceLifecycle", "UnixSignals"]),
   ("LebJe/TOMLKit", "0.6.0", ["TOMLKit"]),
+  ("jpsim/Yams", "6.2.0", ["Yams"]),
 ]
 
 /// Which build this is. deploy/dev/compile.sh chooses, and docs/contributing.md says what each is for.
@@ -351,7 +354,7 @@ enum Build: String {
 }
 
 struct Module {
-  enum Kind { case swift, c, system(apt: String?), executable, tests }
+  enum Kind { case swift, embedding([String]), c, system(apt: String?), executable, tests }
   enum Code { case optimised, unoptimised, uncheckedExclusivity }
 
   let name: String
@@ -414,6 +417,9 @@ struct Module {
     case .system(let apt): .systemLibrary(name: name, path: path, providers: apt.map { [.apt([$0])] })
     case .c: .target(name: name, dependencies: uses, path: path, cSettings: c)
     case .swift: .target(name: name, dependencies: uses, path: path, swiftSettings: swift)
+    case .embedding(let files):
+      .target(
+        name: name, dependencies: uses, path: path, resources: files.map { .embedInCode($0) }, swiftSettings: swift)
     case .tests: .testTarget(name: name, dependencies: uses, path: path, swiftSettings: swift)
     case .executable:
       .executableTarget(name: name, dependencies: uses, path: path, swiftSettings: swift, linkerSettings: linking)
