@@ -341,7 +341,7 @@ public struct GenesisDocument: Codable, Sendable {
   public var clockStart: String
   public var clockRate: Int64
   public var underlyings: [String]
-  var custodian: String
+  public var custodian: String
   var listingAuthority: String
   var validators: [String]
   var fees: GenesisFile.Fees
@@ -351,9 +351,11 @@ public struct GenesisDocument: Codable, Sendable {
   var trading: GenesisFile.Trading
   var liquidation: GenesisFile.Liquidation
   /// Left out where the custodian alone says what came in.
-  var custody: GenesisFile.Custody?
+  public var custody: GenesisFile.Custody?
   /// Absent unless the network is a shard.
-  var anchor: GenesisFile.Anchor?
+  public var anchor: GenesisFile.Anchor?
+  /// Only with `proof=true`: the canonical bytes of the genesis, whose hash is the chain ID.
+  public var bytes: String?
   /// The state that the node was in when it said so.
   var height: UInt64
   var stateRoot: String

@@ -12,7 +12,8 @@ public struct PaymentDocument: Codable, Sendable {
 
   /// The index of the action in its transaction.
   public var action: Int
-  public var kind: Kind
+  /// The name of a `Kind`. Later releases may add others.
+  public var kind: String
   /// In USD, without fees. The kind gives its direction, and it is negative only where an action can go both ways.
   public var amount: String
   /// The account that is credited or debited. If there is a recipient, it is the one that pays.
@@ -21,7 +22,7 @@ public struct PaymentDocument: Codable, Sendable {
 
   public init(action: Int, kind: Kind, amount: String, account: String, recipient: String?) {
     self.action = action
-    self.kind = kind
+    self.kind = kind.rawValue
     self.amount = amount
     self.account = account
     self.recipient = recipient

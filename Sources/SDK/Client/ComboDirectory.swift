@@ -1,5 +1,6 @@
 // Finds the combo in which an order by legs is placed, and lists it if nobody has yet.
 
+import APIModel
 import ChainModel
 public import ClearingModel
 import Ledger
@@ -51,17 +52,13 @@ public struct ComboDirectory {
   public static func all(at api: NodeAPI, terms: NetworkTerms, timeout: Duration) async throws(CommandFailure)
     -> [InstrumentID: [ComboLeg]]
   {
-    func instrument(_ name: JSONValue?) -> InstrumentID? {
-      name?.string.flatMap { InstrumentName.parse($0, underlyings: terms.underlyings) }
-    }
+    func instrument(_ name: String) -> InstrumentID? { InstrumentName.parse(name, underlyings: terms.underlyings) }
     var combos: [InstrumentID: [ComboLeg]] = [:]
-    for combo in try await api.read(RequestPath("combos"), timeout: timeout)["combos"]?.array ?? [] {
-      let documents = combo["legs"]?.array ?? []
-      let legs = documents.compactMap { leg -> ComboLeg? in
-        guard let id = instrument(leg["instrument"]), let ratio = leg["ratio"]?.integer else { return nil }
-        return ComboLeg(instrument: id, ratio: ratio)
+    for combo in try await api.read(CombosDocument.self, at: RequestPath("combos"), timeout: timeout).combos {
+      let legs = combo.legs.compactMap { leg in
+        instrument(leg.instrument).map { ComboLeg(instrument: $0, ratio: leg.ratio) }
       }
-      if let id = instrument(combo["name"]), id.isCombo, legs.count == documents.count { combos[id] = legs }
+      if let id = instrument(combo.name), id.isCombo, legs.count == combo.legs.count { combos[id] = legs }
     }
     return combos
   }

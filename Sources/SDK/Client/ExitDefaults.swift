@@ -10,8 +10,8 @@ public import Platform
 public import Primitives
 
 public struct ExitDefaults: Sendable {
-  /// Null if no trigger is to become reduce-only.
-  private let account: JSONValue
+  /// Nil if no trigger is to become reduce-only.
+  private let account: AccountDocument?
   private let underlyings: [UnderlyingTerms]
 
   /// Reads the account's positions and orders.
@@ -20,7 +20,7 @@ public struct ExitDefaults: Sendable {
     do throws(CommandFailure) {
       // On a network without market stops, a resting order keeps a reduce-only stop on its side from trading (REDUCE-1).
       let hasExits = try await api.hasMarketStops(timeout: timeout)
-      account = hasExits ? try await api.read(RequestPath("accounts", id.hex), timeout: timeout) : .null
+      account = hasExits ? try await api.account(id, timeout: timeout) : nil
     } catch {
       throw CommandFailure(error.code, "no order was sent: \(error.message)", hint: error.hint)
     }
@@ -28,14 +28,13 @@ public struct ExitDefaults: Sendable {
 
   /// Whether an order of this side has something to close. `others` are the actions of the same transaction.
   public func isExit(_ side: Side, in instrument: InstrumentID, beside others: [Action] = []) -> Bool {
-    guard account != .null else { return false }
-    let name = JSONValue.string(InstrumentName.format(instrument, underlyings: underlyings))
-    let position = account["positions"]?.array?.first { $0["instrument"] == name }?["quantity"]?.string
+    guard let account else { return false }
+    let name = InstrumentName.format(instrument, underlyings: underlyings)
+    let position = account.positions.first { $0.instrument == name }?.quantity
     if let lots = position.flatMap({ Decimal.parse($0, scale: Decimal.quantityScale) }), lots != 0 {
       return (lots > 0) == (side == .sell)
     }
-    let resting = (account["orders"]?.array ?? []).filter { $0["instrument"] == name }
-    return resting.contains { $0["side"]?.string.flatMap { Side(name: $0) } == side.opposite }
+    return account.orders.contains { $0.instrument == name && Side(name: $0.side) == side.opposite }
       || others.compactMap(Self.entry).contains { $0.instrument == instrument && $0.side == side.opposite }
   }
 
@@ -106,7 +105,6 @@ extension ActionDocument {
 extension NodeAPI {
   /// Whether the network has market stops (REDUCE-2).
   public func hasMarketStops(timeout: Duration) async throws(CommandFailure) -> Bool {
-    let version = try await read(RequestPath("status"), timeout: timeout)["protocolVersion"]?.integer
-    return ProtocolRules(version: ProtocolVersion(clamping: version ?? 1)).retriesStops
+    try await progress(timeout: timeout).rules.retriesStops
   }
 }

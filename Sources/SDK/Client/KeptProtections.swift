@@ -3,6 +3,7 @@
 // The network replaces a protection as a whole, and reads 0 as no limit. But a maker who adds a limit on delta does not mean to
 // drop her limit on quantity. So what is omitted keeps its present value.
 
+public import APIModel
 public import ClearingModel
 public import Platform
 public import Primitives
@@ -10,16 +11,15 @@ public import Primitives
 public struct KeptProtections: Sendable {
   private var present: [UnderlyingID: Protection] = [:]
 
-  /// `account` is the node's document of the account.
-  public init(of account: JSONValue, terms: NetworkTerms) {
-    for row in account["protections"]?.array ?? [] {
-      func number(_ name: String, scale: Int) -> Int64 { Decimal.parse(row[name]?.string ?? "", scale: scale) ?? 0 }
-      func span(_ name: String) -> Timestamp { TimeSpan.parse(row[name]?.string ?? "") ?? 0 }
-      guard let underlying = try? terms.underlying(row["underlying"]?.string ?? "") else { continue }
+  /// `protections` are those in the node's document of the account.
+  public init(_ protections: [ProtectionDocument], terms: NetworkTerms) {
+    func lots(_ text: String?) -> Quantity { Decimal.parse(text ?? "", scale: Decimal.quantityScale) ?? 0 }
+    func span(_ text: String?) -> Timestamp { TimeSpan.parse(text ?? "") ?? 0 }
+    for row in protections {
+      guard let underlying = try? terms.underlying(row.underlying) else { continue }
       present[underlying] = Protection(
-        underlying: underlying, window: span("window"), quantity: number("quantity", scale: Decimal.quantityScale),
-        delta: number("delta", scale: Decimal.quantityScale), vega: number("vega", scale: Decimal.moneyScale),
-        trades: UInt32(clamping: row["trades"]?.integer ?? 0), freeze: span("freeze"))
+        underlying: underlying, window: span(row.window), quantity: lots(row.quantity), delta: lots(row.delta),
+        vega: Amount(usd: row.vega) ?? 0, trades: row.trades ?? 0, freeze: span(row.freeze))
     }
   }
 
@@ -52,13 +52,13 @@ extension ActionDocument {
   public func withKeptProtections(of id: AccountID, at api: NodeAPI, terms: NetworkTerms, timeout: Duration)
     async throws(CommandFailure) -> ActionDocument
   {
-    var account: JSONValue = .null
+    var present: [ProtectionDocument] = []
     do throws(CommandFailure) {
-      if partialProtection != nil { account = try await api.read(RequestPath("accounts", id.hex), timeout: timeout) }
+      if partialProtection != nil { present = try await api.account(id, timeout: timeout).protections }
     } catch {
       throw CommandFailure(error.code, "nothing was sent: \(error.message)", hint: error.hint)
     }
-    var kept = KeptProtections(of: account, terms: terms)
+    var kept = KeptProtections(present, terms: terms)
     return kept.applied(to: self)
   }
 
@@ -71,7 +71,7 @@ extension ActionDocument {
         .failed, "actions[\(place)]: \(reason), so it cannot keep what the protection omits",
         hint: #"to replace the protection as a whole, put one with "off": true before it"#)
     }
-    var kept = KeptProtections(of: .null, terms: terms)
+    var kept = KeptProtections([], terms: terms)
     return kept.applied(to: self)
   }
 

@@ -1,9 +1,12 @@
 // What a market order is: an immediate one, a little worse than the best price of the other side. So a thin book costs no
 // more than was allowed.
 
+import APIModel
 public import ClearingModel
 public import Platform
 public import Primitives
+
+private typealias Listing = MarketMemory.Listing
 
 extension NodeAPI {
   /// The price of a market order of an account for an instrument or combo, measured from the best price that others offer: an
@@ -16,12 +19,13 @@ extension NodeAPI {
     let name = InstrumentName.format(instrument, underlyings: terms.underlyings)
     let own = try await orders(ofOwnerOf: account, timeout)
     var offers = [try await best(side, name, besides: own, timeout)].compactMap { $0 }
-    let book: JSONValue
-    var legs: [JSONValue] = []
+    let book: Listing
+    var legs: [Listing] = []
     if instrument.isCombo {
-      book = try await combo(name, timeout)
-      if let implied = try await implied(side, book, besides: own, timeout) { offers.append(implied) }
-      for leg in book["legs"]?.array ?? [] { legs.append(try await listed(leg["instrument"]?.string ?? "", timeout)) }
+      let combo = try await combo(name, timeout)
+      book = Listing(combo)
+      if let implied = try await implied(side, combo, besides: own, timeout) { offers.append(implied) }
+      for leg in combo.legs { legs.append(try await listed(leg.instrument, timeout)) }
     } else {
       book = try await listed(name, timeout)
     }
@@ -40,17 +44,13 @@ extension NodeAPI {
     _ side: Side, _ instrument: InstrumentID, protection: Int64, terms: NetworkTerms, timeout: Duration
   ) async throws(CommandFailure) -> Price {
     let name: String = InstrumentName.format(instrument, underlyings: terms.underlyings)
-    var books: [JSONValue] = []
-    for list in ["instruments", "combos"] {
-      books += try await read(RequestPath(list), timeout: timeout)[list]?.array ?? []
-    }
-    guard let book: JSONValue = books.first(where: { $0["name"]?.string == name }) else {
+    let books = try await allListed(timeout) + combos(timeout).map(Listing.init)
+    guard let book = books.first(where: { $0.name == name }) else {
       throw CommandFailure(
         .failed, "\(name) is not listed",
         hint: "see `novation \(instrument.isCombo ? "combo list" : "query instrument")`")
     }
-    let offers: [Price] = (side == .buy ? ["bestAsk", "impliedAsk"] : ["bestBid", "impliedBid"]).compactMap(book.price)
-    guard let best: Price = side == .buy ? offers.min() : offers.max() else {
+    guard let best = side == .buy ? book.bestAsk : book.bestBid else {
       throw CommandFailure(
         .failed, "\(name) has no \(side == .buy ? "asks" : "bids")", hint: "place a limit order with --price instead")
     }
@@ -70,17 +70,14 @@ extension NodeAPI {
         hint: "use --trigger mark, or give the worst price as --price with --time-in-force ioc")
     }
     let name = InstrumentName.format(instrument, underlyings: terms.underlyings)
-    let books =
-      isSealed
-      ? try await read(RequestPath("instruments"), timeout: timeout)["instruments"]?.array ?? []
-      : [try await listed(name, timeout)]
-    guard let book = books.first(where: { $0["name"]?.string == name }) else {
+    let books = isSealed ? try await allListed(timeout) : [try await listed(name, timeout)]
+    guard let book = books.first(where: { $0.name == name }) else {
       throw CommandFailure(.failed, "\(name) is not listed", hint: "see `novation query instrument`")
     }
-    guard let mark = book.price("markPrice"), let watched = source == .mark ? mark : book.price("index"),
+    guard let mark = book.prices?.mark, let watched = source == .mark ? mark : book.index,
       let basis = mark.subtracting(watched)
     else { throw CommandFailure(.failed, "\(name) has no mark price yet", hint: "see `novation query oracle`") }
-    return StopMarketLimits(basis: basis, protection: protection, tick: max(1, book.price("tick") ?? 1))
+    return StopMarketLimits(basis: basis, protection: protection, tick: max(1, book.tick ?? 1))
   }
 
   /// On the tick, and never better than the best price.
@@ -95,25 +92,25 @@ extension NodeAPI {
   }
 
   /// A combo's order stays at the best price if its protection would reach a price that the combo cannot be worth.
-  private static func marketPrice(_ side: Side, best: Price, protection: Int64, in book: JSONValue, terms: NetworkTerms)
+  private static func marketPrice(_ side: Side, best: Price, protection: Int64, in book: Listing, terms: NetworkTerms)
     -> Price
   {
-    let tick = max(1, book.price("tick") ?? 1)
+    let tick = max(1, book.tick ?? 1)
     let limit = marketPrice(side, best: best, protection: protection, tick: tick)
-    let range = PayoffRange(legs: MarketMemory.Listing(book).comboLegs(underlyings: terms.underlyings))
+    let range = PayoffRange(legs: book.comboLegs(underlyings: terms.underlyings))
     return range?.excludes(limit, for: side) == true ? marketPrice(side, best: best, protection: 0, tick: tick) : limit
   }
 
   /// Ids of the open orders of all accounts of an owner.
-  private func orders(ofOwnerOf account: AccountID, _ timeout: Duration) async throws(CommandFailure) -> Set<String> {
-    var main = try await read(RequestPath("accounts", account.hex), timeout: timeout)
-    if let owner = main["owner"]?.string { main = try await read(RequestPath("accounts", owner), timeout: timeout) }
-    var accounts = [main]
-    for sub in main["subAccounts"]?.array ?? [] {
-      guard let id = sub["account"]?.string else { continue }
-      accounts.append(try await read(RequestPath("accounts", id), timeout: timeout))
+  private func orders(ofOwnerOf member: AccountID, _ timeout: Duration) async throws(CommandFailure) -> Set<String> {
+    func account(_ id: String) async throws(CommandFailure) -> AccountDocument {
+      try await read(AccountDocument.self, at: RequestPath("accounts", id), timeout: timeout)
     }
-    return Set(accounts.flatMap { $0["orders"]?.array ?? [] }.compactMap { $0["id"]?.string })
+    var main = try await account(member.hex)
+    if let owner = main.owner { main = try await account(owner) }
+    var orders = main.orders
+    for sub in main.subAccounts { orders += try await account(sub.account).orders }
+    return Set(orders.map(\.id))
   }
 
   /// The best price in a book that an order of this side can have, if there is one.
@@ -122,17 +119,26 @@ extension NodeAPI {
   ) async throws(CommandFailure) -> Price? {
     // Each of one's own orders hides one price at most.
     let path = RequestPath("books", name, "orders").with("depth", String(min(1000, own.count + 1)))
-    let orders = try await read(path, timeout: timeout)[side == .buy ? "asks" : "bids"]?.array ?? []
-    return orders.first { !own.contains($0["order"]?.string ?? "") }?.price("price")
+    let book = try await read(OrderBookReadDocument.self, at: path, timeout: timeout)
+    return Price(usd: (side == .buy ? book.asks : book.bids).first { !own.contains($0.order) }?.price)
   }
 
-  private func listed(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
-    try await read(RequestPath("instruments", name), timeout: timeout)["instrument"] ?? .null
+  private func listed(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> Listing {
+    Listing(
+      try await read(InstrumentReadDocument.self, at: RequestPath("instruments", name), timeout: timeout).instrument)
   }
 
-  private func combo(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
-    let combos = try await read(RequestPath("combos"), timeout: timeout)["combos"]?.array ?? []
-    guard let combo = combos.first(where: { $0["name"]?.string == name }) else {
+  private func allListed(_ timeout: Duration) async throws(CommandFailure) -> [Listing] {
+    try await read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout: timeout).instruments.map(
+      Listing.init)
+  }
+
+  private func combos(_ timeout: Duration) async throws(CommandFailure) -> [ComboDocument] {
+    try await read(CombosDocument.self, at: RequestPath("combos"), timeout: timeout).combos
+  }
+
+  private func combo(_ name: String, _ timeout: Duration) async throws(CommandFailure) -> ComboDocument {
+    guard let combo = try await combos(timeout).first(where: { $0.name == name }) else {
       throw CommandFailure(.failed, "unknown combo \(name)", hint: "see `novation combo list`")
     }
     return combo
@@ -140,14 +146,13 @@ extension NodeAPI {
 
   /// What a combo costs or brings in the books of its legs; nil where one has no price, or is not open.
   private func implied(
-    _ side: Side, _ combo: JSONValue, besides own: Set<String>, _ timeout: Duration
+    _ side: Side, _ combo: ComboDocument, besides own: Set<String>, _ timeout: Duration
   ) async throws(CommandFailure) -> Price? {
-    guard combo.price(side == .buy ? "impliedAsk" : "impliedBid") != nil else { return nil }
+    guard Price(usd: side == .buy ? combo.impliedAsk : combo.impliedBid) != nil else { return nil }
     var sum: Price = 0
-    for leg in combo["legs"]?.array ?? [] {
-      guard let name = leg["instrument"]?.string, let ratio = leg["ratio"]?.integer,
-        let best = try await best(ratio > 0 ? side : side.opposite, name, besides: own, timeout),
-        let price = best.multiplied(by: ratio)
+    for leg in combo.legs {
+      guard let best = try await best(leg.ratio > 0 ? side : side.opposite, leg.instrument, besides: own, timeout),
+        let price = best.multiplied(by: leg.ratio)
       else { return nil }
       sum = sum.saturatingAdding(price)
     }
@@ -171,13 +176,9 @@ public struct StopMarketLimits: Sendable {
 /// names that very price, but the sender of a market order has not seen it.
 private enum MarkDistance {
   /// `instruments` has the legs of a combo. A book without a mark takes no orders anyway.
-  static func check(_ best: Price, for side: Side, in book: JSONValue, instruments: [JSONValue]) throws(CommandFailure)
-  {
-    let legs = book["legs"]?.array?.map { (leg: JSONValue) -> (ratio: Int64, prices: MarkedPrices?) in
-      let contract = instruments.first { $0["name"] == leg["instrument"] } ?? .null
-      return (leg["ratio"]?.integer ?? 0, MarkedPrices(contract: contract))
-    }
-    guard let prices = MarkedPrices(legs: legs ?? [(1, MarkedPrices(contract: book))]), prices.isSlip(best, for: side)
+  static func check(_ best: Price, for side: Side, in book: Listing, instruments: [Listing]) throws(CommandFailure) {
+    let legs = book.legs.map { leg in (ratio: leg.ratio, prices: instruments.first { $0.name == leg.name }?.prices) }
+    guard let prices = legs.isEmpty ? book.prices : MarkedPrices(legs: legs), prices.isSlip(best, for: side)
     else { return }
     throw CommandFailure(
       .failed,

@@ -1,6 +1,6 @@
 // What a client knows of a network from elsewhere, and the checks that this allows on a node that it does not trust.
 
-import APIModel
+public import APIModel
 import ChainModel
 import ClearingModel
 import Ledger
@@ -22,10 +22,9 @@ public struct NetworkPin: Sendable {
   }
 
   /// Nil without a group key.
-  fileprivate func verify(_ document: JSONValue, chain: Digest) throws(ProofFault) -> ProofReport? {
+  fileprivate func verify(_ answer: [UInt8], chain: Digest) throws(ProofFault) -> ProofReport? {
     guard let groupKey else { return nil }
-    return try ProofVerifier(chain: chain, groupKey: groupKey)
-      .verify(Array(JSONText.render(document, pretty: false).utf8))
+    return try ProofVerifier(chain: chain, groupKey: groupKey).verify(answer)
   }
 
   static func require(_ served: Digest, toBe pinned: Digest) throws(CommandFailure) {
@@ -40,12 +39,13 @@ extension NodeAPI {
 
   /// GOV-4: underlyings and sources that were added since the genesis count only if the pinned group key proves them.
   func terms(under pin: NetworkPin, timeout: Duration) async throws(CommandFailure) -> (Genesis, MarketTerms) {
-    let document = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
+    let document = try await read(
+      GenesisDocument.self, at: RequestPath("genesis").with("proof", "true"), timeout: timeout)
     let genesis = try await genesis(in: document, under: pin, timeout: timeout)
     let founding = MarketTerms(genesis.market)
     let hasAdditions =
-      document["underlyings"]?.array?.count != founding.underlyings.count
-      || document["custody"]?["sources"]?.array?.count != founding.custody?.sources.count
+      document.underlyings.count != founding.underlyings.count
+      || document.custody?.sources.count != founding.custody?.sources.count
     let name = RecordName(ClearingTable.amendments, SingletonKey())
     guard hasAdditions, let key = pin.groupKey, let records = try? await certifiedRecords([name], timeout: timeout),
       (try? records.verify(chain: genesis.chain, groupKey: key)) != nil
@@ -55,16 +55,18 @@ extension NodeAPI {
 
   /// Whether nothing signed for `chain` can have affected this network. A resumed chain does not name all its predecessors.
   public func isUnrelated(to chain: Digest, timeout: Duration) async throws(CommandFailure) -> Bool {
-    let document = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
+    let document = try await read(
+      GenesisDocument.self, at: RequestPath("genesis").with("proof", "true"), timeout: timeout)
     let genesis = try await genesis(in: document, under: trustedPin(timeout: timeout), timeout: timeout)
     return genesis.chain != chain && genesis.resume == nil
   }
 
   /// The genesis of the pinned network. The chain ID is its hash, and a certificate ties that to the group key.
-  private func genesis(in document: JSONValue, under pin: NetworkPin?, timeout: Duration) async throws(CommandFailure)
+  private func genesis(in document: GenesisDocument, under pin: NetworkPin?, timeout: Duration)
+    async throws(CommandFailure)
     -> Genesis
   {
-    guard let bytes = document["bytes"]?.string.flatMap({ Hex.decode($0) }),
+    guard let bytes = document.bytes.flatMap({ Hex.decode($0) }),
       let genesis = try? WireReader.decode(Genesis.self, from: bytes)
     else {
       throw CommandFailure(.failed, "the node does not prove its genesis", hint: "use another node, or a newer one")
@@ -82,23 +84,24 @@ extension NodeAPI {
   /// A recent height. With a pinned or remembered group key it is one that the network has reached.
   public func height(timeout: Duration) async throws(CommandFailure) -> Height {
     guard try await trustedPin(timeout: timeout)?.groupKey != nil else {
-      return try await read(RequestPath("status"), timeout: timeout)["height"]?.integer.flatMap { Height(exactly: $0) }
-        ?? 0
+      return try await progress(timeout: timeout).height
     }
     let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
     return try await recent(RequestPath("certificates", "latest"), .certificate, chain: chain, timeout: timeout).height
   }
 
   /// An account's open orders. With such a key each of them is proven, but the list may be incomplete.
-  public func openOrders(of account: AccountID, timeout: Duration) async throws(CommandFailure) -> [JSONValue] {
-    let path: RequestPath = RequestPath("accounts", account.hex)
+  public func openOrders(of account: AccountID, timeout: Duration) async throws(CommandFailure) -> [OrderDocument] {
     guard try await trustedPin(timeout: timeout)?.groupKey != nil else {
-      return try await read(path, timeout: timeout)["orders"]?.array ?? []
+      return try await self.account(account, timeout: timeout).orders
     }
     let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
-    let report: ProofReport = try await recent(path.with("proof", "true"), .account, chain: chain, timeout: timeout)
-    guard report.values["account"]?.string == account.hex else { throw Self.unproven("it concerns another account") }
-    return report.values["orders"]?.array ?? []
+    let path = RequestPath("accounts", account.hex).with("proof", "true")
+    let report: ProofReport = try await recent(path, .account, chain: chain, timeout: timeout)
+    guard let proven = try? report.values(as: ProvenAccount.self), proven.account == account.hex else {
+      throw Self.unproven("it concerns another account")
+    }
+    return proven.orders
   }
 
   private func recent(
@@ -114,11 +117,11 @@ extension NodeAPI {
   private func proven(
     _ path: RequestPath, _ kind: ProofReport.Kind, chain: Digest, timeout: Duration
   ) async throws(CommandFailure) -> ProofReport {
-    let document: JSONValue = try await read(path, timeout: timeout)
+    let answer = try await body(.get(Self.limited(path, timeout)), timeout)
     let pin: NetworkPin? = try await trustedPin(timeout: timeout)
     let report: ProofReport?
     do throws(ProofFault) {
-      report = try pin?.verify(document, chain: chain)
+      report = try pin?.verify(answer, chain: chain)
     } catch {
       throw Self.unproven(printable(error.description))
     }

@@ -29,13 +29,13 @@ public struct NetworkTerms: Sendable {
       let (genesis, terms) = try await api.terms(under: pin, timeout: timeout)
       return NetworkTerms(chain: genesis.chain, underlyings: terms.underlyings, sources: terms.custody?.sources ?? [])
     }
-    let document = try await api.read(RequestPath("genesis"), timeout: timeout)
-    guard let chain = document["chainId"]?.string.flatMap({ Digest(hex: $0) }),
-      let symbols = document["underlyings"]?.array?.map({ $0.string ?? "" }),
-      symbols.allSatisfy(InstrumentName.isSymbol)
-    else { throw NodeAPI.failure(.malformed("/v1/genesis lacks chainId or underlyings")) }
-    let sources = (document["custody"]?["sources"]?.array ?? []).compactMap(\.string)
-    return NetworkTerms(chain: chain, underlyings: symbols.map { UnderlyingTerms(symbol: $0) }, sources: sources)
+    let document = try await api.read(GenesisDocument.self, at: RequestPath("genesis"), timeout: timeout)
+    guard let chain = Digest(hex: document.chainId), document.underlyings.allSatisfy(InstrumentName.isSymbol) else {
+      throw NodeAPI.failure(.malformed("/v1/genesis lacks chainId or underlyings"))
+    }
+    return NetworkTerms(
+      chain: chain, underlyings: document.underlyings.map { UnderlyingTerms(symbol: $0) },
+      sources: document.custody?.sources ?? [])
   }
 
   /// The only one where none is named. Of several, the first could be a vault that has been replaced.

@@ -78,13 +78,11 @@ extension NodeAPI {
     _ batch: BookBatch, of number: BookID, timeout: Duration
   ) async throws(CommandFailure) -> String {
     let path: RequestPath = RequestPath("private-books", String(number)).with("proof", "true")
-    guard var members: [String: JSONValue] = try await read(path, timeout: timeout).object,
-      members["sheet"]?.integer != nil
-    else {
+    let book = try await answer(PrivateBookDocument.self, at: path, timeout: timeout)
+    guard book.document.sheet != nil, let members = book.json.object else {
       throw CommandFailure(.failed, "private book \(number) no longer has a sheet", hint: "prove the batch again")
     }
-    members["batch"] = .string(Hex.encode(batch.wireBytes))
-    return JSONText.render(JSONValue.object(members)) + "\n"
+    return JSONText.render(members.merging(["batch": .string(Hex.encode(batch.wireBytes))]) { $1 }) + "\n"
   }
 
   /// `names` must include `RecordName.totals`, which has the time.

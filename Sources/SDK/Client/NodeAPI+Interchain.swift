@@ -30,8 +30,9 @@ extension NodeAPI {
 
   /// On the node's word.
   public func chainID(timeout: Duration) async throws(CommandFailure) -> Digest {
-    let genesis = try await read(RequestPath("genesis").with("consistency", "local"), timeout: timeout)
-    guard let chain = genesis["chainId"]?.string.flatMap({ Digest(hex: $0) }) else {
+    let genesis = try await read(
+      GenesisDocument.self, at: RequestPath("genesis").with("consistency", "local"), timeout: timeout)
+    guard let chain = Digest(hex: genesis.chainId) else {
       throw Self.failure(.malformed("/v1/genesis lacks chainId"))
     }
     return chain
@@ -67,7 +68,9 @@ extension NodeAPI {
     do {
       signed = try NetworkTerms(chain: chain, underlyings: []).sign(
         [.port(request)], with: key, account: account, lifetime: timeoutSeconds * Duration64.second, at: now())
-    } catch { return Submission(receipt: .null, failure: error) }
+    } catch {
+      return Self.unsent(.zero, error, code: "unsigned", isFirstAttempt: true)
+    }
     return await submit(
       signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: timeoutSeconds, isFirstAttempt: true)
   }
@@ -90,15 +93,4 @@ extension NodeAPI {
       throw Self.failure(.malformed(error.description))
     }
   }
-}
-
-extension NodeAPI.Submission {
-  /// Nil unless the receipt names one of the engine's reasons.
-  public var rejection: RejectionCode? {
-    let name: String? = receipt["error"]?["code"]?.string
-    return name.flatMap { name in RejectionCode.allCases.first { $0.name == name } }
-  }
-
-  /// Of the block that executed or rejected the transaction.
-  public var height: Height? { receipt["height"]?.integer.flatMap { Height(exactly: $0) } }
 }

@@ -1,24 +1,26 @@
 // Looks a transaction up.
 
-import APIModel
-public import Platform
-public import Primitives
+package import APIModel
+package import Platform
+package import Primitives
 
 extension NodeAPI {
   /// The proven form of what the node has answered to a lookup with `proof=true`. Throws with exit code 4 if there is none.
   /// The answer itself if the node is trusted, or says only that an envelope is queued.
-  public func provenReceipt(_ answer: JSONValue, of hash: Digest, timeout: Duration) async throws(CommandFailure)
-    -> JSONValue
+  package func provenReceipt(_ answer: [UInt8], of hash: Digest, timeout: Duration) async throws(CommandFailure)
+    -> NodeAnswer<ReceiptDocument>
   {
-    let claimed = answer.completedReceipt ?? answer
-    guard !claimed.claimsNoOutcome, let key = try await receiptKey(timeout: timeout) else { return claimed }
+    let claimed = JSONText.parse(ReceiptDocument.self, answer)
+    guard claimed?.claimsNoOutcome != true, let key = try await receiptKey(timeout: timeout) else {
+      return try NodeAnswer(answer)
+    }
     // The certificate ties the chain that it names to the key.
-    let named = claimed["proof"]?["chainId"]?.string.flatMap { Digest(hex: $0) }
+    let named = claimed?.proof.flatMap { Digest(hex: $0.chainId) }
     let chain = try await trustedPin(timeout: timeout)?.chain ?? named ?? .zero
     do {
-      var members = try ReceiptProof(claimed, chain: chain, groupKey: key).receipt(of: hash).object ?? [:]
-      members["consistency"] = claimed["consistency"]
-      return .object(members)
+      var receipt = try ReceiptProof(answer, chain: chain, groupKey: key).receipt(of: hash)
+      receipt.consistency = claimed?.consistency
+      return try NodeAnswer(Array(JSONText.render(receipt, pretty: false).utf8))
     } catch {
       throw CommandFailure(
         .unknown, "outcome unknown: the receipt is not proven: \(printable(String(describing: error)))",

@@ -7,7 +7,7 @@ public import Primitives
 extension NodeAPI {
   /// An anchor's shards and registrations, or a shard's link to its anchor.
   public func shards(owner: AccountID? = nil, timeout: Duration) async throws(CommandFailure) -> ShardsDocument {
-    try await typed(RequestPath("shards").with("owner", owner?.hex), timeout)
+    try await read(ShardsDocument.self, at: RequestPath("shards").with("owner", owner?.hex), timeout: timeout)
   }
 
   /// One shard of an anchor, by name or chain ID.
@@ -15,21 +15,11 @@ extension NodeAPI {
     _ name: String, owner: AccountID? = nil, timeout: Duration
   ) async throws(CommandFailure) -> ShardDocument {
     do {
-      return try await typed(RequestPath("shards", name.lowercased()).with("owner", owner?.hex), timeout)
+      let path = RequestPath("shards", name.lowercased()).with("owner", owner?.hex)
+      return try await read(ShardDocument.self, at: path, timeout: timeout)
     } catch {
       guard error.code == .failed, (try? await shards(timeout: timeout))?.home != nil else { throw error }
       throw CommandFailure(.failed, "this node belongs to a shard", hint: "give a node of its anchor")
-    }
-  }
-
-  private func typed<Document: Decodable>(
-    _ path: RequestPath, _ timeout: Duration
-  ) async throws(CommandFailure) -> Document {
-    let bytes: [UInt8] = try await body(.get(Self.limited(path, timeout)), timeout)
-    do {
-      return try JSONText.read(Document.self, bytes)
-    } catch {
-      throw Self.failure(.malformed("\(error)"))
     }
   }
 }

@@ -1,7 +1,7 @@
 // The node's API as commands use it: documents in and out, and every way to fail turned into an exit code and a
 // sentence.
 
-import APIModel
+public import APIModel
 import ClearingModel
 public import Platform
 public import Primitives
@@ -10,18 +10,6 @@ import Wire
 public struct NodeAPI: Sendable {
   /// How long a write waits: for finality, for its certificate, not at all, or until an envelope is in the queue.
   public enum Wait: String, Sendable { case final, proven, accepted, queued }
-
-  /// A receipt, and why the command does not succeed if it does not.
-  public struct Submission: Sendable {
-    public var receipt: JSONValue
-    public var failure: CommandFailure?
-    /// The pause that the server asked for before another attempt.
-    public var retryAfter: Duration?
-    /// How this attempt was refused, even if an earlier one leaves the outcome unknown.
-    public var refusal: (receipt: JSONValue, failure: CommandFailure)?
-    /// Whether sending the same bytes to this node again can have another result.
-    public var isWorthRepeating: Bool = false
-  }
 
   public let client: HTTPClient
   /// What the user has said of the network. Terms and proven receipts are checked against it.
@@ -61,6 +49,11 @@ public struct NodeAPI: Sendable {
     } catch {
       throw Self.failure(.malformed("\(error)"))
     }
+  }
+
+  /// An account as the node reports it.
+  public func account(_ id: AccountID, timeout: Duration) async throws(CommandFailure) -> AccountDocument {
+    try await read(AccountDocument.self, at: RequestPath("accounts", id.hex), timeout: timeout)
   }
 
   /// What the node answers to a document.
@@ -145,6 +138,7 @@ public struct NodeAPI: Sendable {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
       let verdict = SubmissionVerdict(reply, to: hash)
+      if case .malformedReceipt(let fault) = verdict { return Self.unknown(hash, "the receipt is malformed: \(fault)") }
       guard case .receipt(let receipt) = verdict else {
         return Self.submission(verdict, reply, hash: hash, isFirstAttempt: isFirstAttempt)
       }
@@ -152,7 +146,9 @@ public struct NodeAPI: Sendable {
         // The node knew the outcome at once. The same bytes execute at most once, and now bring its proof.
         return await submit(bytes, hash: hash, wait: .proven, timeoutSeconds: timeoutSeconds)
       }
-      let result = key.map { Self.verified(receipt, of: bytes, hash: hash, under: $0) } ?? Self.judge(receipt)
+      let result =
+        key.map { Self.verified(reply.body, of: bytes, hash: hash, under: $0) }
+        ?? Self.judge(receipt, received: reply.body)
       return Self.doubting(result, of: bytes, hash: hash, isFirstAttempt: isFirstAttempt)
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
@@ -161,7 +157,7 @@ public struct NodeAPI: Sendable {
   }
 
   /// For an attempt that did not leave this process.
-  private static func unsent(_ hash: Digest, _ failure: CommandFailure, code: String, isFirstAttempt: Bool)
+  static func unsent(_ hash: Digest, _ failure: CommandFailure, code: String, isFirstAttempt: Bool)
     -> Submission
   {
     var failure = failure
@@ -178,17 +174,18 @@ public struct NodeAPI: Sendable {
     {
       return unknown(hash, doubt, isWorthRepeating: false)
     }
-    guard let first = SubmissionVerdict.earlierUse(in: result.receipt, of: bytes), var members = result.receipt.object
-    else { return result }
-    (members["status"], members["proof"]) = (.string("unknown"), .null)
+    guard let first = SubmissionVerdict.earlierUse(in: result.receipt, of: bytes) else { return result }
+    var receipt = result.receipt
+    receipt.status = "unknown"
+    receipt.proof = nil
     let failure = CommandFailure(
       .unknown, "outcome unknown: an earlier transaction has used this client ID, and may have executed",
       hint: "see `novation query transaction \(first.hex)`")
-    return Submission(receipt: .object(members), failure: failure)
+    return Submission(receipt: receipt, failure: failure)
   }
 
   /// What the receipt's proof says in place of what the node says.
-  private static func verified(_ claimed: JSONValue, of bytes: [UInt8], hash: Digest, under key: PublicKey)
+  private static func verified(_ claimed: [UInt8], of bytes: [UInt8], hash: Digest, under key: PublicKey)
     -> Submission
   {
     do {
@@ -199,11 +196,11 @@ public struct NodeAPI: Sendable {
     }
   }
 
-  private static func judge(_ receipt: JSONValue) -> Submission {
-    guard receipt["status"] == "rejected" else { return Submission(receipt: receipt, failure: nil) }
-    let reason = receipt["error"]?.refusalMessage ?? receipt["error"]?["code"]?.string ?? "no reason given"
-    return Submission(
-      receipt: receipt, failure: CommandFailure(.failed, "rejected: \(printable(reason))", hint: hint(receipt)))
+  private static func judge(_ receipt: ReceiptDocument, received: [UInt8]? = nil) -> Submission {
+    guard receipt.status == "rejected" else { return Submission(receipt: receipt, received: received, failure: nil) }
+    let reason = printable(receipt.error?.refusalMessage ?? "no reason given")
+    let failure = CommandFailure(.failed, "rejected: \(reason)", hint: receipt.error.flatMap(hint))
+    return Submission(receipt: receipt, received: received, failure: failure)
   }
 
   /// For a reply that is no receipt.
@@ -229,8 +226,9 @@ public struct NodeAPI: Sendable {
     return result
   }
 
-  private static func hint(_ document: JSONValue) -> String? {
-    guard let hint = document["error"]?.refusalHint, !hint.isEmpty else { return nil }
+  private static func hint(_ error: ErrorDocument.Detail) -> String? {
+    let hint = error.refusalHint
+    guard !hint.isEmpty else { return nil }
     // The node speaks of its API's parameters; here they are options.
     return printable(hint).replacing("consistency=local", with: "--consistency local")
   }
@@ -247,23 +245,22 @@ public struct NodeAPI: Sendable {
   }
 
   /// A receipt for what no node has written one for.
-  private static func receipt(
-    _ hash: Digest, _ status: String, code: String, _ failure: CommandFailure
-  ) -> JSONValue {
-    [
-      "transaction": .string(hash.hex), "height": .null, "index": .null, "stateRoot": .null, "status": .string(status),
-      "orders": [], "fills": [], "proof": .null,
-      "error": ["code": .string(code), "message": .string(failure.message), "hint": .string(failure.hint ?? "")],
-    ]
+  private static func receipt(_ hash: Digest, _ status: String, code: String, _ failure: CommandFailure)
+    -> ReceiptDocument
+  {
+    var receipt = ReceiptDocument(accepted: hash)
+    receipt.status = status
+    receipt.error = ErrorDocument.Detail(code: code, message: failure.message, hint: failure.hint ?? "")
+    return receipt
   }
 
   /// What a reply other than 200 means: the node's error document, or else what a proxy's status says.
   public static func refusal(_ reply: HTTPReply) -> (code: String, failure: CommandFailure) {
-    guard let document = JSONText.parse(JSONValue.self, reply.body), let error = NodeRefusal(document) else {
+    guard let error = reply.nodeError else {
       return ("http\(reply.status)", foreignRefusal(reply))
     }
     let exit: CommandFailure.Code = error.code == "unknown" ? .unknown : .failed
-    return (printable(error.code), CommandFailure(exit, printable(error.message), hint: hint(document)))
+    return (printable(error.code), CommandFailure(exit, printable(error.message), hint: hint(error)))
   }
 
   private static func foreignRefusal(_ reply: HTTPReply) -> CommandFailure {
@@ -305,15 +302,5 @@ public struct NodeAPI: Sendable {
     case .tooLarge, .malformed:
       CommandFailure(.failed, error.description, hint: notANode)
     }
-  }
-}
-
-extension JSONValue {
-  /// A receipt with every key that receipts have, null where the node left one out; nil if it is no receipt.
-  public var completedReceipt: JSONValue? {
-    guard var members = object, members["status"]?.string != nil, members["transaction"] != nil else { return nil }
-    for key in ["height", "index", "stateRoot", "proof", "error"] where members[key] == nil { members[key] = .null }
-    for key in ["orders", "fills"] where members[key] == nil { members[key] = [] }
-    return .object(members)
   }
 }

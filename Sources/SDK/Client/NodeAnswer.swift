@@ -7,7 +7,7 @@ package struct NodeAnswer<Document: Decodable> {
   package let document: Document
   /// Nil unless the answer names both the height and the consistency of the state that it describes.
   package let state: (height: Int64, consistency: String)?
-  private let bytes: [UInt8]
+  package let bytes: [UInt8]
 
   /// The document and its state, which one pass over the bytes decodes.
   private struct Parts: Decodable {

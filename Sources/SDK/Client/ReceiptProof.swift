@@ -13,38 +13,35 @@ struct ReceiptProof {
   /// same request is a new one, which an old receipt does not answer.
   private static let repetitionDelayMax: Int64 = 421 * Duration64.second
 
-  private let claimed: JSONValue
-  private let proven: JSONValue
+  private let claimed: ReceiptDocument
+  private let proven: ReceiptDocument
   /// The transaction of the receipt, if the proof carries it.
   private let signed: Transaction?
 
   /// Throws unless the group has signed this outcome, and it settles what became of its transaction.
-  init(_ claimed: JSONValue, chain: Digest, groupKey: PublicKey) throws {
-    let report = try ProofVerifier(chain: chain, groupKey: groupKey)
-      .verify(Array(JSONText.render(claimed, pretty: false).utf8))
-    guard report.kind == .receipt, let proven = report.values.completedReceipt else {
-      throw NodeError("it is not a receipt")
-    }
+  init(_ answer: [UInt8], chain: Digest, groupKey: PublicKey) throws {
+    let report = try ProofVerifier(chain: chain, groupKey: groupKey).verify(answer)
+    guard report.kind == .receipt else { throw NodeError("it is not a receipt") }
+    claimed = try JSONText.read(ReceiptDocument.self, answer)
+    proven = try report.values(as: ReceiptDocument.self)
     // Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected.
     if let code = proven.rejectionOfCopy {
       throw NodeError("a copy was rejected as \(code.name), but the transaction may have executed before")
     }
-    self.claimed = claimed
-    self.proven = proven
-    signed = proven.inclusion?["signed"]?.string.flatMap { Hex.decode($0) }
+    signed = proven.inclusion?.signed.flatMap { Hex.decode($0) }
       .flatMap { try? WireReader.decode(Transaction.self, from: $0) }
   }
 
   /// For whoever looks a transaction up, and may not know what it asked. Only the payments that the proof shows are in it.
-  func receipt(of hash: Digest) throws -> JSONValue {
-    guard proven["transaction"]?.string == hash.hex else { throw Self.ofAnother }
+  func receipt(of hash: Digest) throws -> ReceiptDocument {
+    guard proven.transaction == hash.hex else { throw Self.ofAnother }
     return receipt(claimedPayments: [])
   }
 
   /// For the sender. The node's further payments, whose amounts are in the block's events, repeat what is proven to have executed.
-  func receipt(answering sent: Transaction, hash: Digest) throws -> JSONValue {
-    guard proven["transaction"]?.string == hash.hex || isRepeated(by: sent) else { throw Self.ofAnother }
-    return receipt(claimedPayments: claimed["payments"]?.array ?? [])
+  func receipt(answering sent: Transaction, hash: Digest) throws -> ReceiptDocument {
+    guard proven.transaction == hash.hex || isRepeated(by: sent) else { throw Self.ofAnother }
+    return receipt(claimedPayments: claimed.payments ?? [])
   }
 
   private static var ofAnother: NodeError { NodeError("it is the receipt of another transaction") }
@@ -58,50 +55,48 @@ struct ReceiptProof {
       && Nonce.time(of: sent.nonce) <= Nonce.time(of: first.nonce).saturatingAdding(Self.repetitionDelayMax)
   }
 
-  private func receipt(claimedPayments: [JSONValue]) -> JSONValue {
-    var members = proven.withRules(of: claimed).object ?? [:]
-    guard proven["status"] == "final", let signed else { return .object(members) }
-    let refused = Set((proven["refused"]?.array ?? []).compactMap { $0["action"]?.integer })
-    let payments = signed.actions.indices.compactMap { index -> JSONValue? in
-      guard !refused.contains(Int64(index)) else { return nil }
-      return Self.transfer(at: index, of: signed) ?? claimedPayments.first { $0["action"]?.integer == Int64(index) }
+  private func receipt(claimedPayments: [PaymentDocument]) -> ReceiptDocument {
+    var receipt = proven
+    receipt.adoptExplanations(of: claimed)
+    guard proven.status == "final", let signed else { return receipt }
+    let refused = Set((proven.refused ?? []).map { Int($0.action) })
+    let payments = signed.actions.indices.filter { !refused.contains($0) }.compactMap { index in
+      Self.transfer(at: index, of: signed) ?? claimedPayments.first { $0.action == index }
     }
-    if !payments.isEmpty { members["payments"] = .array(payments) }
-    return .object(members)
+    if !payments.isEmpty { receipt.payments = payments }
+    return receipt
   }
 
   /// The payment that a recipient would check.
-  private static func transfer(at index: Int, of transaction: Transaction) -> JSONValue? {
+  private static func transfer(at index: Int, of transaction: Transaction) -> PaymentDocument? {
     guard case .transfer(let recipient, let amount) = transaction.actions[index] else { return nil }
-    let payment = PaymentDocument(
+    return PaymentDocument(
       action: index, kind: .transfer, amount: money(amount),
       account: transaction.account.hex, recipient: recipient.hex)
-    return .object(JSONValue.members(of: payment))
   }
 }
 
-extension JSONValue {
+extension ReceiptDocument {
   /// This receipt's rejection, if a copy of a transaction that has executed would get the same. An expired or used firm quote
   /// has such a code too, but is refused after the transaction was admitted.
   var rejectionOfCopy: RejectionCode? {
-    guard self["status"] == "rejected", self["sealed"]?.object == nil, !showsAdmission else { return nil }
-    return RejectionCode.ofCopies.first { $0.name == self["error"]?["code"]?.string }
+    guard status == "rejected", sealed == nil, !showsAdmission else { return nil }
+    return RejectionCode.ofCopies.first { $0.name == error?.code }
   }
 
   /// Whether the outcome in this receipt's proof got as far as the actions. That uses up the nonce and the client ID.
   fileprivate var showsAdmission: Bool {
-    guard let bytes = inclusion?["outcome"]?.string.flatMap({ Hex.decode($0) }),
+    guard let bytes = inclusion.flatMap({ Hex.decode($0.outcome) }),
       let outcome = try? WireReader.decode(TransactionOutcome.self, from: bytes)
     else { return false }
     return outcome.status == .executed || !outcome.errors.isEmpty
   }
 
-  fileprivate var inclusion: JSONValue? { self["proof"]?["earlierReceipt"] ?? self["proof"]?["receipt"] }
+  fileprivate var inclusion: ReceiptInclusionDocument? { proof?.earlierReceipt ?? proof?.receipt }
 
   /// Whether this receipt says only that a transaction is on its way, which no proof can show.
   var claimsNoOutcome: Bool {
-    let outcome: [JSONValue?] = ["height", "error", "proof", "payments", "withdrawals"].map { self[$0] }
-    return ["accepted", "queued"].contains(self["status"]?.string) && outcome.allSatisfy { $0 ?? .null == .null }
-      && self["orders"] == [] && self["fills"] == []
+    ["accepted", "queued"].contains(status) && height == nil && error == nil && proof == nil && payments == nil
+      && withdrawals == nil && orders.isEmpty && fills.isEmpty
   }
 }

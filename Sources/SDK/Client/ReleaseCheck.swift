@@ -6,6 +6,9 @@ import Synchronization
 /// A client works with nodes of its own release, of the one before, and of later ones. The answers of an older node lack
 /// fields, so it gets one clear refusal. An instance is for one node, and asks it once.
 public final class ReleaseCheck: Sendable {
+  /// The one member of `StatusDocument` that must be read from a node of any release.
+  private struct Release: Decodable { let version: String }
+
   /// The release before this one.
   private static let oldest: [Int] = [0, 6, 0]
   private static let patience: Duration = .seconds(2)
@@ -18,7 +21,7 @@ public final class ReleaseCheck: Sendable {
   public func require(of client: HTTPClient) async throws(CommandFailure) {
     if let known = verdict.withLock({ $0 }) { return try known.get() }
     let reply = try? await client.send(.get(RequestPath("status").description), timeout: Self.patience)
-    let release = reply.flatMap { JSONText.parse(JSONValue.self, $0.body) }?["version"]?.string
+    let release = reply.flatMap { JSONText.parse(Release.self, $0.body) }?.version
     let found = Self.verdict(on: release ?? "")
     verdict.withLock { $0 = found }
     try found.get()

@@ -16,8 +16,9 @@ public final class RememberedNetwork: Sendable {
   fileprivate func pin(for api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> NetworkPin? {
     if let pin = recognised.withLock({ $0 }) { return pin }
     let node = api.client.endpoint
-    let keys = try await api.read(RequestPath("keys").with("consistency", "local"), timeout: timeout)
-    guard let served = keys["chainId"]?.string.flatMap({ Digest(hex: $0) }) else {
+    let keys = try await api.read(
+      KeysDocument.self, at: RequestPath("keys").with("consistency", "local"), timeout: timeout)
+    guard let served = Digest(hex: keys.chainId) else {
       throw NodeAPI.failure(.malformed("/v1/keys lacks chainId"))
     }
     if let given = api.pin?.chain {
@@ -25,7 +26,7 @@ public final class RememberedNetwork: Sendable {
     } else {
       try known.admit(served, at: node)
     }
-    let offered = keys["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
+    let offered = keys.groupKey.flatMap { PublicKey(hex: $0) }
     let key = try known.groupKey(of: served, offered: offered, by: node)
     let pin = NetworkPin(chain: served, groupKey: key)
     // A new network has its key a little later, so the next call asks again.

@@ -1,5 +1,6 @@
 // SEAL-2: actions that leave this process only in an envelope. Nothing here can send them in plain text.
 
+import APIModel
 import ChainModel
 public import ClearingModel
 public import Platform
@@ -71,14 +72,14 @@ public struct SealedRequest: Sendable {
       onStage(.receipt)
       var result: NodeAPI.Submission = await source.api.submit(
         sent.bytes, hash: sent.hash, wait: wait, timeoutSeconds: timeoutSeconds, isFirstAttempt: true)
-      let code: String? = result.failure == nil ? nil : result.receipt["error"]?["code"]?.string
+      let code: String? = result.failure == nil ? nil : result.receipt.error?.code
       if code == RejectionCode.duplicateClientId.name,
-        let first: Digest = earlier.map(\.hash).first(where: { $0.hex == result.receipt["duplicateOf"]?.string })
+        let first: Digest = earlier.map(\.hash).first(where: { $0.hex == result.receipt.duplicateOf })
       {
         return NodeAPI.unknown(first, "the node reported an envelope as refused, but now says that it was admitted")
       }
       guard code == RejectionCode.sealKeyChanged.name || code == RejectionCode.sealingUnavailable.name,
-        result.receipt["sealed"]?["state"] != "abandoned"
+        result.receipt.sealed?.state != .abandoned
       else { return result }
       earlier.append((sealingKey, sent.hash))
       onStage(.newKey)

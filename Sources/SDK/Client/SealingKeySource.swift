@@ -51,8 +51,8 @@ public struct SealingKeySource: Sendable {
     } catch {
       // An election can outlast a linearizable read. The proof limits the key's age without one.
       guard error.code == .failed,
-        let status: JSONValue = try? await api.read(RequestPath("status"), timeout: .seconds(2)),
-        status["fallback"]?["active"] == .bool(true)
+        let status = try? await api.read(StatusDocument.self, at: RequestPath("status"), timeout: .seconds(2)),
+        status.fallback.active
       else { throw error }
       return try await provenKey(at: path.with("consistency", "local"), timeout: timeout)
     }
@@ -60,21 +60,21 @@ public struct SealingKeySource: Sendable {
 
   private func provenKey(at path: RequestPath, timeout: Duration) async throws(CommandFailure) -> PublicKey? {
     // A proof needs a certificate, which a network without sealing may never make. So ask without one first.
-    guard try Self.offersKey(try await api.read(path, timeout: timeout)) else { return nil }
-    let document: JSONValue = try await api.read(path.with("proof", "true"), timeout: timeout)
-    guard try Self.offersKey(document) else { return nil }
-    let claimed: PublicKey? = document["proof"]?["certificate"]?["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
+    guard try Self.offersKey(try await api.read(SealingDocument.self, at: path, timeout: timeout)) else { return nil }
+    let answer = try await api.answer(SealingDocument.self, at: path.with("proof", "true"), timeout: timeout)
+    guard try Self.offersKey(answer.document) else { return nil }
+    let claimed = answer.document.proof.flatMap { PublicKey(hex: $0.certificate.groupKey) }
     do throws(ProofFault) {
       let verifier: ProofVerifier = try ProofVerifier(chain: chain, groupKey: groupKey ?? claimed ?? .zero)
-      return try verifier.sealingTerms(in: Array(JSONText.render(document, pretty: false).utf8), now: Clock.wall).key
+      return try verifier.sealingTerms(in: answer.bytes, now: Clock.wall).key
     } catch {
       throw CommandFailure(.failed, "the sealing key is not proven: \(printable(error.description))")
     }
   }
 
-  private static func offersKey(_ document: JSONValue) throws(CommandFailure) -> Bool {
-    if document["key"]?.string != nil { return true }
-    guard let reason: SealingDocument.Reason = document["reason"]?.string.flatMap(SealingDocument.Reason.init) else {
+  private static func offersKey(_ document: SealingDocument) throws(CommandFailure) -> Bool {
+    if document.key != nil { return true }
+    guard let reason = document.reason else {
       throw NodeAPI.failure(.malformed("/v1/sealing has neither a key nor a reason"))
     }
     switch reason {

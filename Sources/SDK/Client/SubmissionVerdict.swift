@@ -7,7 +7,9 @@ import Primitives
 import Wire
 
 enum SubmissionVerdict {
-  case receipt(JSONValue)
+  case receipt(ReceiptDocument)
+  /// It calls itself a receipt, and is none. Its error must not pass for a refusal.
+  case malformedReceipt(JSONFault)
   /// This attempt does not execute the transaction. Another may have.
   case attemptRefused
   /// No attempt has executed it, and none will.
@@ -18,63 +20,66 @@ enum SubmissionVerdict {
   private static let unavailable: Set<String> = ["noLane", "noQuorum"]
   /// By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
   private static let turnedAway: Set<Int> = [301, 307, 308, 401, 407, 413, 429]
-  private static let receiptStates: [JSONValue] = ["final", "rejected", "accepted", "queued"]
+  private static let receiptStates: Set<String> = ["final", "rejected", "accepted", "queued"]
 
   init(_ reply: HTTPReply, to hash: Digest) {
-    let document = JSONText.parse(JSONValue.self, reply.body)
-    if [200, 202, 422].contains(reply.status), let receipt = document?.completedReceipt,
-      Self.receiptStates.contains(receipt["status"] ?? .null)
-    {
-      self = .receipt(receipt)
-    } else if let error = document.flatMap(NodeRefusal.init) {
+    if let verdict = Self.receipt(in: reply) {
+      self = verdict
+    } else if let error = reply.nodeError {
       let isRefusal =
         (400..<500).contains(reply.status) || reply.status == 503 && Self.unavailable.contains(error.code)
-      let isSettled = document?["error"]?["neverExecutes"]?.string == hash.hex
+      let isSettled = error.neverExecutes == hash.hex
       self = !isRefusal ? .unknown : isSettled ? .neverExecutes : .attemptRefused
     } else {
       self = Self.turnedAway.contains(reply.status) ? .attemptRefused : .unknown
     }
   }
 
+  /// Nil unless the reply calls itself a receipt.
+  private static func receipt(in reply: HTTPReply) -> SubmissionVerdict? {
+    struct Claim: Decodable { let status: String }
+    guard [200, 202, 422].contains(reply.status) else { return nil }
+    do {
+      let receipt = try JSONText.read(ReceiptDocument.self, reply.body)
+      return receiptStates.contains(receipt.status) ? .receipt(receipt) : nil
+    } catch {
+      let claim = JSONText.parse(Claim.self, reply.body)
+      return receiptStates.contains(claim?.status ?? "") ? .malformedReceipt(error) : nil
+    }
+  }
+
   /// Why a receipt does not say what became of the request in `bytes`; nil if it does.
-  static func doubt(about receipt: JSONValue, of bytes: [UInt8], hash: Digest, isFirstAttempt: Bool) -> String? {
-    let isOwn = receipt["transaction"]?.string == hash.hex
-    let code = receipt["status"] == "rejected" ? receipt["error"]?["code"]?.string : nil
+  static func doubt(about receipt: ReceiptDocument, of bytes: [UInt8], hash: Digest, isFirstAttempt: Bool) -> String? {
+    let isOwn = receipt.transaction == hash.hex
+    let code = receipt.status == "rejected" ? receipt.error?.code : nil
     guard !isOwn || code != nil, let sent = try? WireReader.decode(Transaction.self, from: bytes) else { return nil }
     guard isOwn else {
       // Only a repeated client ID is answered with the receipt of another transaction.
       let mayRepeat = sent.clientID != nil && sent.envelope == nil
       return mayRepeat ? nil : "the node sent another transaction's receipt"
     }
-    guard !isFirstAttempt, let copy = receipt.rejectionOfCopy, receipt["error"]?["neverExecutes"]?.string != hash.hex
+    guard !isFirstAttempt, let copy = receipt.rejectionOfCopy, receipt.error?.neverExecutes != hash.hex
     else { return nil }
     return "a copy was rejected as \(copy.name), but the transaction may have executed before"
   }
 
   /// The transaction that has used the client ID of the envelope in `bytes`. No node can tell whether it asked the same.
-  static func earlierUse(in receipt: JSONValue, of bytes: [UInt8]) -> Digest? {
-    guard let first = receipt["duplicateOf"]?.string,
+  static func earlierUse(in receipt: ReceiptDocument, of bytes: [UInt8]) -> Digest? {
+    guard let first = receipt.duplicateOf,
       (try? WireReader.decode(Transaction.self, from: bytes))?.envelope != nil
     else { return nil }
     return Digest(hex: first)
   }
 }
 
-/// The error document of a node. A gateway's own JSON lacks one of its three texts.
-struct NodeRefusal {
-  let code: String
-  let message: String
-  let hint: String
-
-  init?(_ document: JSONValue) {
-    guard let code = document["error"]?["code"]?.string, let message = document["error"]?["message"]?.string,
-      let hint = document["error"]?["hint"]?.string
-    else { return nil }
-    (self.code, self.message, self.hint) = (code, message, hint)
-  }
-}
-
 extension HTTPReply {
+  /// Nil unless the body is the error document of a node. A gateway's own JSON lacks one of its three texts, or has a number
+  /// in that place, which the decoder would take for a text.
+  var nodeError: ErrorDocument.Detail? {
+    guard let error = JSONText.parse(ErrorDocument.self, body)?.error else { return nil }
+    return [error.code, error.message, error.hint].allSatisfy { JSONNumber($0) == nil } ? error : nil
+  }
+
   /// A server's answer to plain HTTP on its TLS port. It chooses a message, never an outcome.
   var asksForTLS: Bool { status == 400 && String(decoding: body.prefix(1024), as: UTF8.self).contains("HTTPS") }
 }

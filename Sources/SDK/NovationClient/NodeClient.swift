@@ -109,7 +109,9 @@ public struct NodeClient: Sendable {
       return nil
     }
     do throws(CommandFailure) {
-      if wait == .proven { document = try await api.provenReceipt(document, of: hash, timeout: timeout) }
+      if wait == .proven {
+        document = try await api.provenReceipt(DocumentFields(document).json, of: hash, timeout: timeout).json
+      }
     } catch {
       throw .outcomeUnknown(transaction: transaction, reason: error.description)
     }

@@ -1,5 +1,6 @@
 // Sends a transaction until its outcome is known.
 
+import APIModel
 import Client
 public import NovationTypes
 import Platform
@@ -51,16 +52,15 @@ extension NodeClient {
 extension NodeAPI.Submission {
   /// The receipt of a transaction that executed. Every other result is thrown.
   func executedReceipt() throws(NovationError) -> Receipt {
-    let fields: DocumentFields = DocumentFields(receipt)
-    let hash: String = printable(receipt["duplicateOf"]?.string ?? receipt["transaction"]?.string ?? "")
-    let status: String? = receipt["status"]?.string
-    guard status == "final" || status == "rejected" else {
+    let fields: DocumentFields = DocumentFields(json)
+    let hash: String = printable(receipt.duplicateOf ?? receipt.transaction)
+    guard receipt.status == "final" || receipt.status == "rejected" else {
       throw .outcomeUnknown(transaction: hash, reason: failure?.message ?? "it is not final yet")
     }
-    if status == "rejected", !fields.has("height"), let failure {
+    if receipt.status == "rejected", receipt.height == nil, let failure {
       throw failure.code == .unreachable
         ? .unreachable(failure.message)
-        : .refused(code: printable(receipt["error"]?["code"]?.string ?? ""), message: failure.description)
+        : .refused(code: printable(receipt.error?.code ?? ""), message: failure.description)
     }
     let result: Receipt
     do throws(MalformedField) {

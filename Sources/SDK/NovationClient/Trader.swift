@@ -1,3 +1,4 @@
+import APIModel
 import ClearingModel
 import Client
 public import NovationTypes
@@ -171,7 +172,7 @@ public struct Trader: Sendable {
   /// Lets the guard learn the receipt's orders. A long receipt is that of a mass quote, whose sides are not amended.
   private func noting(_ receipt: Receipt, of actions: [Action]) -> Receipt {
     guard (1...Self.notedOrdersMax).contains(receipt.orders.count),
-      let document = JSONText.parse(JSONValue.self, receipt.document)
+      let document = JSONText.parse(ReceiptDocument.self, receipt.document)
     else { return receipt }
     node.prices.note(document, of: actions, by: accountID)
     return receipt

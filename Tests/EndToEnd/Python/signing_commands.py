@@ -35,7 +35,6 @@ USES: dict[str, str] = {
     "order cancel": "--all",
     "cancel": "--all",
     "combo create": f"--leg ETH-24JUN26-2100-C:1 --leg {CALL}:-1",
-    "combo cancel": "--all",
     "quote protect": "--underlying ETH --quantity 5",
     "lease": "--span 15s",
     "account sub open": "1",

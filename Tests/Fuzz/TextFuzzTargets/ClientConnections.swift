@@ -50,7 +50,9 @@ private enum Conversation {
       seed(.direct, .stream, events + "\r\nid: 7.1\nevent: a\ndata: abc\n\n: alive\n\nid: 8\n\n", gives: "abc"),
       seed(.direct, .stream, "HTTP/1.1 410 Gone\r\n\r\n" + refusal, gives: "abc"),
       seed(.direct, .submit, "HTTP/1.0 503 Busy\r\n\r\n" + refusal, gives: "abc"),
-      seed(.direct, .submit, ok + "\r\n" + #"{"transaction":"a","height":5,"status":"final"}"#, gives: "receipt"),
+      seed(
+        .direct, .submit, ok + "\r\n" + #"{"transaction":"a","status":"final","orders":[],"fills":[]}"#,
+        gives: "receipt"),
       seed(.forwarded, .read, "HTTP/1.1 100 Continue\r\n\r\n" + ok + chunks, gives: "abc"),
       seed(.connect, .read, ok + "Via: a\r\n\r\n", gives: "cannot"),
       seed(.connect, .read, "HTTP/1.0 407 Who\n\n", gives: "cannot"),

@@ -25,7 +25,7 @@ extension FuzzTarget {
     [
       framed(Reply.receipt),
       "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 422 No\r\nTransfer-Encoding: chunked\r\n\r\n1;a=b\r\n{\r\n"
-        + "26\r\n" + #""transaction":"a","status":"rejected"}"# + "\r\n0\r\nA: b\r\n\r\n",
+        + "3d\r\n" + #""transaction":"a","status":"rejected","orders":[],"fills":[]}"# + "\r\n0\r\nA: b\r\n\r\n",
       "HTTP/1.0 503 Busy\r\n\r\n" + #"{"error":{"code":"stopping","message":"a","hint":"consistency=local"}}"#,
       "HTTP/1.1 429 Slow\r\nRetry-After: 3\r\nContent-Length: 0\r\n\r\n",
       "HTTP/1.1 301 Moved\r\nLocation: /a\r\nConnection: close\r\n\r\n",
@@ -36,7 +36,7 @@ extension FuzzTarget {
         .submit([1], hash: .zero, wait: .final, timeoutSeconds: ScriptedServer.timeout.components.seconds)
     }
     _ = (submission.rejection, submission.height)
-    precondition(submission.receipt.completedReceipt != nil, "a submission without a receipt")
+    precondition(submission.json["status"]?.string == submission.receipt.status, "a submission prints another outcome")
     guard let failure = submission.failure else { return }
     precondition(failure.message.unicodeScalars.allSatisfy { $0.value >= 0x20 }, "a server controls the terminal")
     if failure.message.contains("the response is malformed") { throw failure }
@@ -78,14 +78,11 @@ extension FuzzTarget {
   private static let nodeReply: FuzzTarget = conversation(
     "node-reply",
     [
-      ["terms", Reply.genesis], ["height", #"{"height":5}"#],
-      [
-        "pinned", #"{"bytes":"\#(Hex.encode(Sample.fixture.genesis.wireBytes))"}"#,
-        JSONText.render(Sample.fixture.certificate(), pretty: false),
-      ],
-      ["future", Reply.subAccount, Reply.owner, Reply.subAccount, Reply.orders, #"{"instrument":{"tick":"0.5"}}"#],
-      ["combo", "{}", Reply.orders, Reply.combos, Reply.orders, Reply.orders, Reply.leg, Reply.leg],
-      ["listed", "{}", Reply.combos],
+      ["terms", Reply.genesis], ["height", Reply.status],
+      ["pinned", Reply.genesis, JSONText.render(Sample.fixture.certificate(), pretty: false)],
+      ["future", Reply.subAccount, Reply.owner, Reply.subAccount, Reply.orders, Reply.leg],
+      ["combo", Reply.account(), Reply.orders, Reply.combos, Reply.orders, Reply.orders, Reply.leg, Reply.leg],
+      ["listed", Reply.instruments, Reply.combos],
     ]
   ) { call, path in
     let (api, timeout) = (NodeAPI(socket: path), ScriptedServer.timeout)
@@ -111,8 +108,8 @@ extension FuzzTarget {
   private static let libraryReply: FuzzTarget = conversation(
     "library-reply",
     [
-      ["instruments", #"{"instruments":[\#(Reply.instrument)]}"#], ["account", Reply.account],
-      ["book", #"{"bids":[{"price":"5","quantity":"1"}],"asks":[],"height":5}"#], ["receipt", Reply.receipt],
+      ["instruments", Reply.instruments], ["account", Reply.account()], ["book", Reply.book],
+      ["receipt", Reply.receipt],
     ], after: [Reply.genesis, Reply.status]
   ) { call, path in
     let node = try await NodeClient(.socket(path), timeout: ScriptedServer.timeout)
@@ -175,38 +172,59 @@ extension FuzzTarget {
   }
 }
 
-/// Documents with the members that the client reads.
+/// Documents with the members that their types require.
 private enum Reply {
-  static let status: String = #"{"version":"0.6.0"}"#
-  static let genesis: String = """
-    {"chainId":"\(Digest.zero.hex)","underlyings":["BTC","ETH"],"custody":{"sources":["bank"]}}
-    """
+  private static let point: String = #""height":5,"stateRoot":"a","consistency":"local""#
+
+  static let status: String = #"{"version":"0.6.0","protocolVersion":4,"height":5}"#
+  static let genesis: String = {
+    let genesis = Sample.fixture.genesis
+    var document = GenesisDocument(genesis: genesis, at: ReadPoint(height: 5, stateRoot: "a", consistency: "local"))
+    document.underlyings = ["BTC", "ETH"]
+    document.custody = JSONText.parse(GenesisFile.Custody.self, Array(#"{"sources":["bank"]}"#.utf8))
+    document.bytes = Hex.encode(genesis.wireBytes)
+    return JSONText.render(document, pretty: false)
+  }()
   static let fill: String = """
-    {\(Sample.order),"fee":"-0.5","order":"7","maker":"a","height":5}
+    {\(Sample.order),"fee":"-0.5","order":"7","maker":"a","trade":1,"account":"b","kind":"trade","position":"1",\
+    "realised":"0","height":5,"time":"2026-03-01T08:00:00Z"}
     """
   static let order: String = """
-    {\(Sample.order),"id":"7","clientId":"1","filled":"0","remaining":"0.5","state":"open","height":5}
+    {\(Sample.order),"id":"7","clientId":"1","filled":"0","remaining":"0.5","state":"open","timeInForce":"gtc",\
+    "reduceOnly":false,"postOnly":false,"height":5}
     """
   static let receipt: String = """
     {"transaction":"a","height":5,"status":"final","duplicateOf":"b","orders":[\(order)],"fills":[\(fill)],\
-    "refused":[{"action":1,"error":{"code":"expired"}}]}
-    """
-  static let account: String = """
-    {"balances":{"USD":"5"},"positions":[{\(Sample.call),"quantity":"-1","averagePrice":"5"}],"orders":[\(order)],\
-    "margin":{"equity":"5","initial":"2","maintenance":"1"},"height":5}
+    "refused":[{"action":1,"error":{"code":"expired","message":"a","hint":""}}]}
     """
   static let instrument: String = """
-    {"name":"a","underlying":"BTC","kind":"call","expiry":"2026-03-27T08:00:00Z","strike":"9","tick":"5","lot":"0.01",\
-    "settlementPrice":"9","state":"open","markPrice":"5","index":"9","bestBid":"4","bestAsk":null}
+    {"id":"1","name":"a","underlying":"BTC","kind":"call","expiry":"2026-03-27T08:00:00Z","strike":"9","tick":"5",\
+    "lot":"0.01","settlementPrice":"9","state":"open","markPrice":"5","index":"9","bestBid":"4","bestAsk":null,\
+    "volume":"0","openInterest":"0"}
     """
-  static let leg: String = #"{"instrument":\#(instrument)}"#
-  static let owner: String = #"{"subAccounts":[{"account":"b"}],"orders":[]}"#
-  static let subAccount: String = #"{"owner":"a","orders":[{"id":"7"}]}"#
+  static let instruments: String = #"{"instruments":[\#(instrument)],\#(point)}"#
+  static let leg: String = #"{"instrument":\#(instrument),\#(point)}"#
+  static let owner: String = account(#""subAccounts":[{"number":1,"account":"b"}]"#)
+  static let subAccount: String = account(#""subAccounts":[],"owner":"a""#)
+  static let book: String = #"{"instrument":"a","bids":[{"price":"5","quantity":"1","orders":1}],"asks":[],\#(point)}"#
   static let orders: String = """
-    {"asks":[{"order":"7","price":"5"},{"order":"8","price":"6"}],"bids":[{"order":"9","price":"4"}]}
+    {"instrument":"a","asks":[\(resting(7, at: 5)),\(resting(8, at: 6))],"bids":[\(resting(9, at: 4))],\(point)}
     """
   static let combos: String = """
-    {"combos":[{"name":"BTC-COMBO-1","tick":"5","bestBid":"-5","impliedBid":"-3","impliedAsk":"6",\
-    "legs":[{\(Sample.future),"ratio":2},{\(Sample.call),"ratio":-1}]}]}
+    {"combos":[{"id":"1","name":"BTC-COMBO-1","tick":"5","lot":"0.01","volume":"0","bestBid":"-5","impliedBid":"-3",\
+    "impliedAsk":"6","legs":[{\(Sample.future),"ratio":2},{\(Sample.call),"ratio":-1}]}],\(point)}
     """
+
+  static func account(_ family: String = #""subAccounts":[]"#) -> String {
+    """
+    {"account":"a","balances":{"USD":"5"},"orders":[\(order)],"triggers":[],"delegations":[],"acceptances":[],\
+    "positions":[{\(Sample.call),"quantity":"-1","averagePrice":"5","markPrice":"5"}],"protections":[],\(family),\
+    "margin":{"mode":"portfolio","equity":"5","initial":"2","maintenance":"1","excess":"3","outageAddOn":"0"},\
+    "fees":{"tier":0,"takerPpm":3,"makerPpm":1,"turnover":"0","turnoverToday":"0"},\(point)}
+    """
+  }
+
+  private static func resting(_ id: Int, at price: Int) -> String {
+    #"{"order":"\#(id)","price":"\#(price)","quantity":"1","priority":\#(id)}"#
+  }
 }

@@ -9,6 +9,12 @@ import Shards
 import Wire
 
 extension SubmitOptions {
+  /// The verdict in the node's `RefusalDocument`, whose forecast only the operators' commands know.
+  private struct Obstacle: Decodable {
+    let code: String
+    let message: String
+  }
+
   /// Nil if the rejection has another cause, or the node does not say.
   func missingVote(of signer: PublicKey, behind code: RejectionCode?, of actions: [Action], terms: NetworkTerms) async
     -> CommandFailure?
@@ -19,11 +25,11 @@ extension SubmitOptions {
     // No change has the number 0, so the answer is about the signer alone.
     let path = RequestPath("validators", "refusal").with("action", Hex.encode(Action.withdrawChange(0).wireBytes)).with(
       "signer", signer.hex)
-    guard let answer = try? await socket.api.read(path, timeout: timeout.timeout.duration),
-      answer.text("code") == RejectionCode.notAuthorized.name
+    guard let answer = try? await socket.api.read(Obstacle.self, at: path, timeout: timeout.timeout.duration),
+      answer.code == RejectionCode.notAuthorized.name
     else { return nil }
     return CommandFailure(
-      .failed, "rejected: \(printable(answer.text("message")))", hint: "See `novation validator list`.")
+      .failed, "rejected: \(printable(answer.message))", hint: "See `novation validator list`.")
   }
 
   private static func isVote(_ action: Action, _ terms: NetworkTerms) -> Bool {

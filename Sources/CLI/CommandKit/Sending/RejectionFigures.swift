@@ -32,11 +32,10 @@ package struct RejectionFigures {
   }
 
   /// One sentence, or nil if there is nothing to add or the node does not answer promptly.
-  func sentence(for receipt: JSONValue) async -> String? {
-    let name: String? = receipt["error"]?["code"]?.string ?? receipt["orders"]?.array?.first?["error"]?.string
-    let code = RejectionCode.allCases.first { $0.name == name }
+  func sentence(for receipt: ReceiptDocument) async -> String? {
+    let code = RejectionCode.named(receipt.error?.code ?? receipt.orders.first?.error)
     if case .measure(let change) = actions.first { return Self.rule(behind: code, for: change) }
-    let rule = receipt["error"]?.bindingRule ?? receipt["orders"]?.array?.first?.bindingRule
+    let rule = receipt.error?.bindingRule ?? receipt.orders.first?.bindingRule
     if rule == .gapAllowance || rule == .openGain { return await limits(under: rule) }
     switch code {
     case .badAmount where isReversal, .duplicateReference where isReversal:
@@ -51,40 +50,36 @@ package struct RejectionFigures {
         see `novation validator propose correction`.
         """
     case .badPrice:
-      guard let (order, instrument) = await orderWithInstrument(), let tick = instrument["tick"]?.string else {
-        return nil
-      }
-      return "The price is \(Self.money(order.price)), and the tick size is \(HumanText.decimal(tick))."
+      guard let (order, instrument) = await orderWithInstrument() else { return nil }
+      return "The price is \(order.price.usdText), and the tick size is \(HumanText.decimal(instrument.tick))."
         + Self.coinRemark(order, instrument)
     case .outsideBand:
-      guard let (order, instrument) = await orderWithInstrument(), let mark = instrument["markPrice"]?.string else {
+      guard let (order, instrument) = await orderWithInstrument(), let mark = instrument.markPrice else {
         return nil
       }
-      return "The price is \(Self.money(order.price)), and the mark is \(HumanText.decimal(mark))."
+      return "The price is \(order.price.usdText), and the mark is \(HumanText.decimal(mark))."
         + Self.coinRemark(order, instrument)
     case .badQuantity:
-      guard let (order, instrument) = await orderWithInstrument(), let lot = instrument["lot"]?.string else {
-        return nil
-      }
+      guard let (order, instrument) = await orderWithInstrument() else { return nil }
       let quantity: String = HumanText.decimal(Decimal.format(order.quantity, scale: Decimal.quantityScale))
-      return "The quantity is \(quantity), and the lot size is \(HumanText.decimal(lot))."
+      return "The quantity is \(quantity), and the lot size is \(HumanText.decimal(instrument.lot))."
     case .insufficientMargin, .marginCall:
       guard let margin = await currentMargin() else { return nil }
       let figures: [String] = [margin.equity, margin.initial, margin.excess].map { HumanText.decimal($0) }
       let sentence: String =
         "Without this request, equity is \(figures[0]) USD, initial margin \(figures[1]) and excess \(figures[2])."
-      guard name == RejectionCode.insufficientMargin.name else { return sentence }
-      let answer: JSONValue? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
+      guard code == .insufficientMargin else { return sentence }
+      let answer: MarginAnswerDocument? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
       let addOn: String? = await outageAddOn(beside: margin, whatIf: answer)
       let raises = await MeasuresInForce(asking: api).marginRaises.sentences
-      let requirement = Self.requirement(receipt["figures"], whatIf: answer)
+      let requirement = Self.requirement(receipt.figures, whatIf: answer)
       return [requirement, sentence, addOn, withdrawable(margin), Self.joined(raises)].compactMap(\.self)
         .joined(separator: " ")
     case .badAmount:
-      guard let amount, let balance = await read("accounts", account.hex)?["balances"]?["USD"]?.string else {
+      guard let amount, let balance = await read(AccountDocument.self, "accounts", account.hex)?.balances["USD"] else {
         return nil
       }
-      return "The amount is \(Self.money(amount)) USD, and the balance is \(HumanText.decimal(balance))."
+      return "The amount is \(amount.usdText) USD, and the balance is \(HumanText.decimal(balance))."
     case .stalePrice, .noMark, .instrumentNotOpen, .notReducing:
       return Self.joined(await MarketWarnings(asking: api, underlying: symbol).sentences)
     default: return nil
@@ -100,7 +95,7 @@ package struct RejectionFigures {
   }
 
   private func currentMargin() async -> MarginDocument? {
-    try? await read("accounts", account.hex)?["margin"]?.decoded(as: MarginDocument.self)
+    await read(AccountDocument.self, "accounts", account.hex)?.margin
   }
 
   /// Nil unless the request is a payment.
@@ -140,27 +135,24 @@ package struct RejectionFigures {
   }
 
   /// From the receipt's figures, or else from the answer to the same question. Nil if the account is covered by now.
-  private static func requirement(_ figures: JSONValue?, whatIf answer: JSONValue?) -> String? {
-    func amount(_ document: JSONValue?, _ key: String) -> Amount? {
-      document.flatMap { Decimal.parse($0.text(key), scale: Decimal.moneyScale) }
-    }
-    let after: JSONValue? = answer?["after"]
-    let supposed: Amount? = amount(after, "initial")?.saturatingAdding(amount(after, "outageAddOn") ?? 0)
-    guard let required = amount(figures, "requiredMargin") ?? supposed,
-      let equity = amount(figures, "equity") ?? amount(after, "equity"), let shortfall = required.subtracting(equity),
-      shortfall > 0
+  private static func requirement(_ figures: RejectionFiguresDocument?, whatIf answer: MarginAnswerDocument?) -> String?
+  {
+    let after = answer?.after
+    let supposed = Amount(usd: after?.initial)?.saturatingAdding(Amount(usd: after?.outageAddOn) ?? 0)
+    guard let required = Amount(usd: figures?.requiredMargin) ?? supposed,
+      let equity = Amount(usd: figures?.equity) ?? Amount(usd: after?.equity),
+      let shortfall = required.subtracting(equity), shortfall > 0
     else { return nil }
-    return "With this request, the account needs a margin of \(money(required)) USD, and is \(money(shortfall)) short."
+    return
+      "With this request, the account needs a margin of \(required.usdText) USD, and is \(shortfall.usdText) short."
   }
 
   /// DSR-7: what the add-on has to do with a refusal for margin; nil if nothing.
-  private func outageAddOn(beside margin: MarginDocument, whatIf answer: JSONValue?) async -> String? {
+  private func outageAddOn(beside margin: MarginDocument, whatIf answer: MarginAnswerDocument?) async -> String? {
     if let answer {
-      guard answer["covered"]?.bool == true, answer["coversOutageAddOn"]?.bool == false,
-        let after = try? answer["after"]?.decoded(as: MarginDocument.self)
-      else { return nil }
-      let excess = HumanText.decimal(after.excess)
-      let addOn = OutageAddOnView.addOn(after)
+      guard answer.covered, !answer.coversOutageAddOn else { return nil }
+      let excess = HumanText.decimal(answer.after.excess)
+      let addOn = OutageAddOnView.addOn(answer.after)
       return "With it, the excess would be \(excess), below the outage add-on of \(addOn)."
     }
     if OutageAddOnView.isCharged(margin) {
@@ -170,22 +162,18 @@ package struct RejectionFigures {
     guard amount == nil else { return nil }
     // The account has no add-on yet, but the request may have given it or its counterparty one.
     for symbol in terms.underlyings.map(\.symbol) {
-      guard let rate = await read("reliability", symbol)?["addOnPpm"]?.integer, rate > 0 else { continue }
+      guard let rate = await read(ChainReliabilityDocument.self, "reliability", symbol)?.addOnPpm, rate > 0 else {
+        continue
+      }
       return "New risk in \(symbol) must also cover an outage add-on of \(OutageAddOnView.percent(rate)) of net delta."
     }
     return nil
   }
 
-  private func whatIf(resting order: PlaceOrder) async -> JSONValue? {
-    let resting: JSONValue = .object([
-      "instrument": .string(InstrumentName.format(order.instrument, underlyings: terms.underlyings)),
-      "side": .string(order.side == .buy ? "buy" : "sell"),
-      "quantity": .string(Decimal.format(order.quantity, scale: Decimal.quantityScale)),
-      "price": .string(Decimal.format(order.price, scale: Decimal.moneyScale)),
-    ])
-    return try? await api.ask(
-      RequestPath("margin", "what-if").with("consistency", "local"),
-      .object(["account": .string(account.hex), "orders": .array([resting])]), timeout: .seconds(2))
+  private func whatIf(resting order: PlaceOrder) async -> MarginAnswerDocument? {
+    let question = WhatIfDocument(resting: order, of: account, underlyings: terms.underlyings)
+    let path = RequestPath("margin", "what-if").with("consistency", "local")
+    return try? await api.answer(MarginAnswerDocument.self, at: path, to: question, timeout: .seconds(2)).document
   }
 
   private var order: PlaceOrder? {
@@ -199,27 +187,24 @@ package struct RejectionFigures {
     }
   }
 
-  private func orderWithInstrument() async -> (PlaceOrder, JSONValue)? {
-    let everything: RequestPath = RequestPath("instruments").with("consistency", "local")
-    let listed: JSONValue? = isSealed ? try? await api.read(everything, timeout: .seconds(2)) : nil
+  private func orderWithInstrument() async -> (PlaceOrder, InstrumentDocument)? {
+    let everything = RequestPath("instruments").with("consistency", "local")
+    let listed = isSealed ? try? await api.read(InstrumentsDocument.self, at: everything, timeout: .seconds(2)) : nil
     guard let order else { return nil }
-    let name: String = InstrumentName.format(order.instrument, underlyings: terms.underlyings)
-    let instrument: JSONValue? =
+    let name = InstrumentName.format(order.instrument, underlyings: terms.underlyings)
+    let instrument =
       isSealed
-      ? listed?["instruments"]?.array?.first { $0["name"]?.string == name }
-      : await read("instruments", name)?["instrument"]
+      ? listed?.instruments.first { $0.name == name }
+      : await read(InstrumentReadDocument.self, "instruments", name)?.instrument
     return instrument.map { (order, $0) }
   }
 
-  private func read(_ collection: String, _ name: String) async -> JSONValue? {
-    try? await api.read(RequestPath(collection, name).with("consistency", "local"), timeout: .seconds(2))
+  private func read<Document: Decodable>(_ type: Document.Type, _ collection: String, _ name: String) async -> Document?
+  {
+    try? await api.read(type, at: RequestPath(collection, name).with("consistency", "local"), timeout: .seconds(2))
   }
 
-  private static func coinRemark(_ order: PlaceOrder, _ instrument: JSONValue) -> String {
+  private static func coinRemark(_ order: PlaceOrder, _ instrument: InstrumentDocument) -> String {
     CoinPriceCheck.remark(on: order.price, instrument).map { " Note that \($0)." } ?? ""
-  }
-
-  private static func money(_ amount: Amount) -> String {
-    HumanText.decimal(Decimal.format(amount, scale: Decimal.moneyScale))
   }
 }

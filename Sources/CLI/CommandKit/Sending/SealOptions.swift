@@ -1,5 +1,6 @@
 // `--sealed` and its options, and what to show while waiting.
 
+import APIModel
 package import ArgumentParser
 import ChainModel
 package import Clearing
@@ -119,9 +120,9 @@ package struct SealOptions: ParsableArguments {
   }
 
   /// For rejections that concern the envelope, but whose usual hint is about an order.
-  private static func hint(for receipt: JSONValue) -> String? {
-    guard receipt["sealed"]?["state"] != "opened" else { return nil }
-    return switch RejectionCode.allCases.first(where: { $0.name == receipt["error"]?["code"]?.string }) {
+  private static func hint(for receipt: ReceiptDocument) -> String? {
+    guard receipt.sealed?.state != .opened else { return nil }
+    return switch RejectionCode.named(receipt.error?.code) {
     case .expired: "the envelope expired before its batch; check this machine's clock, or give a longer --seal-expiry"
     case .insufficientMargin, .marginCall, .stalePrice:
       "the sealing fee needs free cash; see `novation query sealing`"

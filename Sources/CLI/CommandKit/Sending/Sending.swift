@@ -1,6 +1,6 @@
 // What every command does that signs and submits: terms of the network, signature, wait, receipt, exit code.
 
-import APIModel
+package import APIModel
 package import ArgumentParser
 package import Clearing
 package import Client
@@ -90,28 +90,26 @@ package struct SubmitOptions: ParsableArguments {
   /// that is no refusal.
   package func report(
     _ submission: NodeAPI.Submission, figures: RejectionFigures? = nil,
-    adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }
+    adding: (ReceiptDocument) async -> ReceiptFacts = { _ in ReceiptFacts() }
   ) async throws {
-    var result: NodeAPI.Submission = submission
-    if result.failure == nil, let members = result.receipt.object {
-      result.receipt = .object(members.merging(await adding(result.receipt)) { $1 })
-    }
+    let receipt = submission.receipt
+    let facts = submission.failure == nil ? await adding(receipt) : ReceiptFacts()
     if json.json {
-      Terminal.output.line(JSONText.render(result.receipt))
+      Terminal.output.line(facts.render(in: submission.json))
     } else {
-      Terminal.output.show(ReceiptView.render(result.receipt, style: Terminal.output.style))
+      Terminal.output.show(ReceiptView.render(receipt, adding: facts, style: Terminal.output.style))
     }
-    if var failure = result.failure ?? ReceiptView.refusal(result.receipt) {
-      if let sentence = await figures?.sentence(for: result.receipt) ?? result.receipt["figures"]?["summary"]?.string {
+    if var failure = submission.failure ?? ReceiptView.refusal(receipt) {
+      if let sentence = await figures?.sentence(for: receipt) ?? receipt.figures?.summary {
         failure.message = HumanText.advise(failure.message, printable(sentence))
         if figures?.replacesHint == true { failure.hint = nil }
       }
       throw failure
     }
+    let status = printable(receipt.status)
+    let hash = printable(receipt.transaction)
     // PROOF-4: the transaction has executed, and a script that saw a failure might pay again.
-    if proven == true, result.receipt["proof"]?.object == nil {
-      let status: String = printable(result.receipt.text("status"))
-      let hash: String = printable(result.receipt.text("transaction"))
+    if proven == true, receipt.proof == nil {
       Terminal.warn(
         """
         the transaction is \(status), but the node has no proof of that yet: do not repeat it, and see \
@@ -120,8 +118,8 @@ package struct SubmitOptions: ParsableArguments {
     }
     if let reason = Terminal.outputFailure {
       throw CommandFailure(
-        .unknown, "the transaction is \(result.receipt.text("status")), but its receipt cannot be written: \(reason)",
-        hint: "see `novation query transaction \(printable(result.receipt.text("transaction")))`")
+        .unknown, "the transaction is \(status), but its receipt cannot be written: \(reason)",
+        hint: "see `novation query transaction \(hash)`")
     }
   }
 }
@@ -173,7 +171,8 @@ package struct SigningOptions: ParsableArguments {
     with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil,
     seal: SealOptions? = nil,
     hints: [RejectionCode: String] = [:],
-    adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) async throws -> [Action]
+    adding: (ReceiptDocument) async -> ReceiptFacts = { _ in ReceiptFacts() },
+    _ actions: (NetworkTerms) async throws -> [Action]
   ) async throws {
     let opened = try opened ?? key.open(socket: submit.socket.socket)
     let terms = try await submit.terms(isSealed: seal?.sealed == true)

@@ -221,7 +221,7 @@ struct ChangeStep {
   func send() async throws {
     let sender = try await open()
     try await signing.submit.report(sender.submit([action])) { _ in
-      described.map { JSONValue.members(of: ["change": $0]) } ?? [:]
+      ReceiptFacts(members: described.map { ["change": $0] })
     }
   }
 
@@ -322,7 +322,7 @@ struct ChangeStep {
       // The one JSON document has to wait for the outcome. People see their receipt first.
       if wait, isJSON { ending = await started.follow() }
       watch = started
-      return JSONValue.members(of: VoteReport(changeId: started.id, outcome: ending?.document, change: described))
+      return ReceiptFacts(members: VoteReport(changeId: started.id, outcome: ending?.document, change: described))
     }
     afterReceipt()
     if wait, !isJSON {

@@ -126,7 +126,7 @@ struct LinkSigner {
       result.failure?.hint = advice
       figures = nil
     }
-    try await options.report(result, figures: figures) { _ in members }
+    try await options.report(result, figures: figures) { _ in ReceiptFacts(members: members) }
     if let facts, !options.json.json { Terminal.output.show("\n" + facts.render(style: Terminal.output.style)) }
   }
 }

@@ -1,5 +1,6 @@
 // `novation link send` and `novation link wait`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -75,7 +76,7 @@ extension LinkCommand {
         positions: positions,
         lifetime: try lifetime(), feeMax: try feeMax(over: record, charge: charge))
       var submission: NodeAPI.Submission = try await signer.submit(.send(transfer), clientID: clientId)
-      if let first = submission.receipt["duplicateOf"]?.string {
+      if let first = submission.receipt.duplicateOf {
         submission.failure = CommandFailure(
           .unknown, "an earlier transaction has used this client ID",
           hint: "do not send it again; see `novation link wait \(printable(first))`")
@@ -93,12 +94,12 @@ extension LinkCommand {
     {
       var watch: PacketWatch
       do {
-        watch = try await PacketWatch(sent.receipt, sender: signer.account, api: signer.api, timeout: signer.timeout)
+        watch = try await PacketWatch(sent.json, sender: signer.account, api: signer.api, timeout: signer.timeout)
       } catch {
         try await signer.report(sent)
         throw CommandFailure(
           .unknown, "the packet was sent, but cannot be followed: \(error.message)",
-          hint: "do not send it again; see `novation link wait \(printable(sent.receipt.text("transaction")))`")
+          hint: "do not send it again; see `novation link wait \(printable(sent.receipt.transaction))`")
       }
       await watch.wait(at: signer.api, until: deadline)
       let fee: Amount = watch.escrowed &- (position.isEmpty ? cash : 0)

@@ -1,5 +1,6 @@
 // The node from which a command reads a private book, and the wallets that go with it.
 
+import APIModel
 import ArgumentParser
 import BookWallet
 import Books
@@ -85,18 +86,16 @@ struct PrivateRequestOptions: ParsableArguments {
   /// sentences of rejection codes that other systems share.
   func send(
     _ action: BookAction, on node: PrivateNode, reasons: [RejectionCode: String] = [:],
-    facts: (Height) async -> [String: JSONValue] = { _ in [:] }
+    facts: (Height) async -> ReceiptFacts = { _ in ReceiptFacts() }
   ) async throws {
     var submission: NodeAPI.Submission = try await submit.submit(
       [.port(action.request)], key: try key.open(socket: submit.socket.socket), account: nil, mode: .allOrNothing,
       clientID: nil, terms: node.terms, seal: nil)
-    if let code: RejectionCode = submission.rejection, let reason: String = reasons[code],
-      var receipt: [String: JSONValue] = submission.receipt.object
-    {
-      receipt["error"] = ["code": .string(code.name), "message": .string(reason), "hint": ""]
-      (submission.receipt, submission.failure) = (.object(receipt), CommandFailure(.failed, "rejected: \(reason)"))
+    if let code: RejectionCode = submission.rejection, let reason: String = reasons[code] {
+      submission.receipt.error = ErrorDocument.Detail(code: code.name, message: reason, hint: "")
+      submission.failure = CommandFailure(.failed, "rejected: \(reason)")
     }
-    var added: [String: JSONValue] = [:]
+    var added = ReceiptFacts()
     if submission.failure == nil, let height: Height = submission.height { added = await facts(height) }
     try await submit.report(submission) { _ in added }
   }

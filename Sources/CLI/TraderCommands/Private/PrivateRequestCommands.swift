@@ -81,8 +81,8 @@ extension PrivateCommand {
       try await request.send(.admit(book.number, client: key), on: node, reasons: reasons) { height in
         let state: BookState? = try? await node.api.privateBook(
           book.number, atLeast: height, timeout: node.timeout.duration)
-        guard let seat: SeatRecord = try? state?.activeSeat(of: key) else { return [:] }
-        return ["seat": .integer(Int64(seat.number)), "note": .string("the client has seat \(seat.number)")]
+        guard let seat: SeatRecord = try? state?.activeSeat(of: key) else { return ReceiptFacts() }
+        return ReceiptFacts(note: "the client has seat \(seat.number)", members: ["seat": seat.number])
       }
     }
   }
@@ -168,7 +168,7 @@ extension PrivateCommand {
       let seat: SeatRecord = try state.activeSeat(of: try request.publicKey())
       let reasons: [RejectionCode: String] = [.alreadyExists: "Seat \(seat.number) has given notice already."]
       try await request.send(.notice(book.number, seat: seat.number), on: node, reasons: reasons) { _ in
-        ["note": .string("the member has \(TimeSpan.format(state.book.terms.notice)) to pay seat \(seat.number)")]
+        ReceiptFacts(note: "the member has \(TimeSpan.format(state.book.terms.notice)) to pay seat \(seat.number)")
       }
     }
   }

@@ -106,11 +106,9 @@ extension PrivateCommand {
 
 extension PrivateNode {
   /// What a receipt says of a seat that has just been opened.
-  fileprivate func debt(to seat: SeatNumber, of book: BookID, at height: Height) async
-    -> [String: JSONValue]
-  {
+  fileprivate func debt(to seat: SeatNumber, of book: BookID, at height: Height) async -> ReceiptFacts {
     guard let state: BookState = try? await api.privateBook(book, atLeast: height, timeout: timeout.duration) else {
-      return [:]
+      return ReceiptFacts()
     }
     let owed: Int128 = state.seats.first { $0.number == seat }?.owed ?? 0
     let (paid, gone): (String, String) =
@@ -118,6 +116,6 @@ extension PrivateNode {
       ? ("by the next batch", "had no positive equity, and is removed")
       : ("with the book's other claims", "is settled: any equity has been paid to the client's account")
     let note: String = owed > 0 ? "is owed \(WideAmount.text(owed)), to be paid \(paid)" : gone
-    return ["owed": .string(WideAmount.plain(owed)), "note": .string("seat \(seat) \(note)")]
+    return ReceiptFacts(note: "seat \(seat) \(note)", members: ["owed": WideAmount.plain(owed)])
   }
 }

@@ -128,8 +128,7 @@ enum MarginReport {
     guard let isAccepted = answer.accepted else { return nil }
     guard !isAccepted, let refusal = answer.refusal else { return TextTable.Cell("yes", .green) }
     let part = refusal.part + (refusal.index.map { "[\($0)]" } ?? "")
-    let message = JSONValue.object(JSONValue.members(of: refusal.error)).refusalMessage
-    return TextTable.Cell("no, because of \(part): \(message ?? "")", .red)
+    return TextTable.Cell("no, because of \(part): \(refusal.error.refusalMessage)", .red)
   }
 
   static func render(

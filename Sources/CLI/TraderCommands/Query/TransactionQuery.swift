@@ -1,5 +1,6 @@
 // `novation query transaction`: a receipt, which a remote node must prove.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -23,25 +24,25 @@ struct TransactionQuery: AsyncParsableCommand {
 
   func run() async throws {
     let api = try pin.api(query.socket, proven: !noProven)
-    let receipt = api.provesReceipts || pin.given != nil ? try await proven(at: api) : try await read(query)
-    query.print(receipt) { ReceiptView.render(receipt, style: $0) }
+    let receipt =
+      api.provesReceipts || pin.given != nil
+      ? try await proven(at: api) : try await query.read(ReceiptDocument.self, at: path)
+    query.print(receipt) { ReceiptView.render($0, style: $1) }
   }
 
-  private func read(_ query: QueryOptions) async throws -> JSONValue {
-    let document = try await query.read(RequestPath("transactions", hash))
-    return document.completedReceipt ?? document
-  }
+  private var path: RequestPath { RequestPath("transactions", hash) }
 
-  private func proven(at api: NodeAPI) async throws -> JSONValue {
+  private func proven(at api: NodeAPI) async throws -> NodeAnswer<ReceiptDocument> {
     var options = query
     options.proof = true
-    let claimed: JSONValue
+    // An answer that is no receipt is not proven either, so it is not decoded here.
+    let claimed: [UInt8]
     do {
-      claimed = try await read(options)
+      claimed = try await options.read(JSONValue.self, at: path).bytes
     } catch let failure as CommandFailure where failure.code == .failed {
       // A node that lacks only the certificate still has a receipt, and then the outcome is unknown rather than missing.
       options.proof = false
-      claimed = try await read(options)
+      claimed = try await options.read(JSONValue.self, at: path).bytes
     }
     return try await api.provenReceipt(claimed, of: Digest(hex: hash) ?? .zero, timeout: query.timeout.timeout.duration)
   }

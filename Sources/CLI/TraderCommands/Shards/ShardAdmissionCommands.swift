@@ -73,10 +73,9 @@ extension ShardCommand {
       }
       try await signing.send(
         .register(terms),
-        adding: [
-          "shard": .string(terms.chain.hex), "terms": .string(terms.hash.hex),
-          "note": .string("other validators approve with --terms \(terms.hash.hex)"),
-        ])
+        adding: ReceiptFacts(
+          note: "other validators approve with --terms \(terms.hash.hex)",
+          members: ["shard": terms.chain.hex, "terms": terms.hash.hex]))
     }
   }
 

@@ -54,7 +54,7 @@ extension ShardCommand {
       }
       try await signing.send(
         .sendHome(cash.amount.value), clientID: cash.clientId,
-        adding: ["note": "the anchor pays once it has accepted the checkpoint"])
+        adding: ReceiptFacts(note: "the anchor pays once it has accepted the checkpoint"))
     }
   }
 
@@ -80,7 +80,7 @@ extension ShardCommand {
         let id: Digest = try await shard.id(signing.submit)
         var payer: SigningOptions = signing
         payer.principal.subaccount = nil
-        try await payer.send(clientID: clientID, adding: { _ in ["note": "queued for the shard"] }) { terms in
+        try await payer.send(clientID: clientID, adding: { _ in ReceiptFacts(note: "queued for the shard") }) { terms in
           let forced: ShardAction = .force(shard: id, subAccount: signing.principal.subaccount ?? 0, try action(terms))
           return [.port(forced.request)]
         }

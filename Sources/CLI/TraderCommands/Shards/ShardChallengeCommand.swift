@@ -32,7 +32,7 @@ extension ShardCommand {
       }
       try await signing.send(
         .challenge(CheckpointID(shard: id, number: number, hash: hash)),
-        adding: ["note": .string("\(HumanText.decimal(document.terms.stake)) USD are at stake until the verdict")])
+        adding: ReceiptFacts(note: "\(HumanText.decimal(document.terms.stake)) USD are at stake until the verdict"))
     }
   }
 }

@@ -53,7 +53,7 @@ struct ShardOption: ParsableArguments {
 }
 
 extension SigningOptions {
-  func send(_ action: ShardAction, clientID: UInt64? = nil, adding members: [String: JSONValue] = [:]) async throws {
-    try await send(clientID: clientID, adding: { _ in members }) { _ in [.port(action.request)] }
+  func send(_ action: ShardAction, clientID: UInt64? = nil, adding facts: ReceiptFacts = ReceiptFacts()) async throws {
+    try await send(clientID: clientID, adding: { _ in facts }) { _ in [.port(action.request)] }
   }
 }

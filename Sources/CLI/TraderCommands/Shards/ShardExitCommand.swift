@@ -121,7 +121,7 @@ extension ShardCommand {
         account: nil,
         mode: .allOrNothing, clientID: nil, terms: signing.terms(), seal: nil)
       guard let failure: CommandFailure = result.failure else {
-        return result.receipt["transaction"]?.string
+        return result.receipt.transaction
       }
       guard result.rejection == .nothingToClaim || result.rejection == .overAllowance else {
         throw failure

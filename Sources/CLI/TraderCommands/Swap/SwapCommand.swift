@@ -67,7 +67,7 @@ struct SwapCommand: AsyncParsableCommand {
     func run() async throws {
       let recipient: AccountID = try KeyLocator(socket: signing.submit.socket.socket).account(to)
       var locked: Digest = .zero
-      try await signing.send(adding: { _ in ["hash": .string(locked.hex)] }) { _ in
+      try await signing.send(adding: { _ in ReceiptFacts(members: ["hash": locked.hex]) }) { _ in
         // Last of all, so that a wrong key or an unreachable node leaves no file behind.
         locked = try hash?.value ?? SwapSecret.create(at: secretFile ?? "")
         let lock: SwapAction = .lock(recipient: recipient, hash: locked, amount: amount.value, duration: duration ?? 0)

@@ -1,4 +1,4 @@
-// `novation combo create|place|cancel|list`.
+// `novation combo create|place|list`.
 
 import APIModel
 import ArgumentParser
@@ -17,7 +17,7 @@ struct ComboCommand: AsyncParsableCommand {
       as you would say them, or its name, such as BTC-COMBO-7. That name also stands for an instrument in books and \
       cancellations. A combo's price may be negative: --price=-12.5
       """,
-    subcommands: [Create.self, OrderCommand.Place.self, OrderCommand.Cancel.self, List.self])
+    subcommands: [Create.self, OrderCommand.Place.self, List.self])
 
   struct Create: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -42,16 +42,9 @@ struct ComboCommand: AsyncParsableCommand {
       let order = "novation combo place \(leg.map(\.description).joined(separator: " ")) --side buy"
       let advice = "`\(order) --quantity QUANTITY --price PRICE` buys them as you entered them, and needs no `create`"
       let legs = try leg.spread(terms).legsToCreate(terms: terms, advice: advice)
-      let facts: [String: JSONValue] = [
-        "legs": .array(
-          legs.map {
-            [
-              "instrument": .string(InstrumentName.format($0.instrument, underlyings: terms.underlyings)),
-              "ratio": .integer($0.ratio),
-            ]
-          }),
-        "legsInWords": .string("its buyer " + Spread.wordsForOneContract(.buy, of: legs, terms: terms)),
-      ]
+      let facts = ReceiptFacts(
+        legsInWords: "its buyer " + Spread.wordsForOneContract(.buy, of: legs, terms: terms),
+        members: ["legs": legs.map { ComboLegDocument($0, underlyings: terms.underlyings) }])
       try await signing.send(adding: { _ in facts }) { _ in [.createCombo(legs)] }
     }
   }

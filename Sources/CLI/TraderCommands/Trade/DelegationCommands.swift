@@ -119,10 +119,9 @@ extension KeyCommand {
     }
 
     private func requireSigners() async throws {
-      let status = try await signing.submit.socket.api.read(RequestPath("status"), timeout: signing.duration)
-      guard let version = status["protocolVersion"]?.integer,
-        !ProtocolRules(version: ProtocolVersion(clamping: version)).recordsOrderSigners
-      else { return }
+      let network = try await signing.submit.socket.api.progress(timeout: signing.duration)
+      guard !network.rules.recordsOrderSigners else { return }
+      let version = network.protocolVersion
       throw CommandFailure(
         .failed, "the key was not revoked: under protocol version \(version), orders do not name their key",
         hint: "use --cancel-all, which cancels all of the account's orders, or --keep-orders")

@@ -29,7 +29,7 @@ struct KeyCommand: AsyncParsableCommand {
 
     func print(_ file: KeyFile, path: String) {
       if json.json {
-        Terminal.output.line(JSONText.render(KeyCommand.document(file, path: path)))
+        Terminal.output.line(JSONText.render(Document(file, path: path)))
         return
       }
       var facts = Facts()
@@ -53,12 +53,23 @@ struct KeyCommand: AsyncParsableCommand {
     }
   }
 
-  static func document(_ file: KeyFile, path: String) -> JSONValue {
-    [
-      "name": .string(file.name), "publicKey": .string(file.publicKey.hex), "account": .string(file.publicKey.hex),
-      "address": .string(AccountID(file.publicKey).address), "path": .string(path),
-      "encrypted": .bool(file.isEncrypted),
-    ]
+  /// A key of a keystore, as `--json` prints it.
+  struct Document: Encodable {
+    let name: String
+    let publicKey: String
+    let account: String
+    let address: String
+    let path: String
+    let encrypted: Bool
+
+    init(_ file: KeyFile, path: String) {
+      name = file.name
+      publicKey = file.publicKey.hex
+      account = publicKey
+      address = AccountID(file.publicKey).address
+      self.path = path
+      encrypted = file.isEncrypted
+    }
   }
 
   static func check(name: String) throws {
@@ -85,14 +96,14 @@ struct KeyCommand: AsyncParsableCommand {
           .failed, "key \"\(name)\" already exists in \(options.store.directory)", hint: "choose another name")
       }
       let isList = names.count > 1 && options.json.json
-      var documents: [JSONValue] = []
+      var documents: [Document] = []
       for name in names {
         if names.count > 1, !unencrypted, password.passwordFile == nil { Terminal.error.line("Key \"\(name)\":") }
         let file = try options.add(.generate(), name: name, unencrypted: unencrypted, password: password)
-        documents.append(KeyCommand.document(file, path: options.store.path(of: name)))
+        documents.append(Document(file, path: options.store.path(of: name)))
         if !isList { options.print(file, path: options.store.path(of: name)) }
       }
-      if isList { Terminal.output.line(JSONText.render(["keys": .array(documents)] as JSONValue)) }
+      if isList { Terminal.output.line(JSONText.render(["keys": documents])) }
     }
   }
 
@@ -118,8 +129,8 @@ struct KeyCommand: AsyncParsableCommand {
         }
       }
       if options.json.json {
-        let keys = files.map { KeyCommand.document($0.0, path: $0.1) }
-        Terminal.output.line(JSONText.render(["keys": .array(keys)] as JSONValue))
+        let keys = files.map { Document($0.0, path: $0.1) }
+        Terminal.output.line(JSONText.render(["keys": keys]))
         return
       }
       var table = TextTable([.init("NAME"), .init("ACCOUNT"), .init("ENCRYPTED"), .init("ADDRESS")])

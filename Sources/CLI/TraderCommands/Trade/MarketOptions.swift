@@ -1,5 +1,6 @@
 // Market orders of `novation order place`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -66,10 +67,10 @@ struct MarketOptions: ParsableArguments {
   }
 
   /// The failure for the receipt of a market order that has left a part unfilled. That order is the receipt's first.
-  static func shortfall(in receipt: JSONValue) -> CommandFailure? {
-    guard let order = receipt["orders"]?.array?.first, order.text("state") == "cancelled" else { return nil }
-    let filled = printable(HumanText.decimal(order.text("filled")))
-    let remaining = printable(HumanText.decimal(order.text("remaining")))
+  static func shortfall(in receipt: ReceiptDocument) -> CommandFailure? {
+    guard let order = receipt.orders.first, order.state == "cancelled" else { return nil }
+    let filled = printable(HumanText.decimal(order.filled))
+    let remaining = printable(HumanText.decimal(order.remaining))
     return CommandFailure(
       .unfilled, "the market order has filled \(filled), and the other \(remaining) are cancelled",
       hint: "look at the book before you place an order for the rest")

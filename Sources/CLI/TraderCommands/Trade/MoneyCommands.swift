@@ -77,8 +77,8 @@ struct WithdrawCommand: AsyncParsableCommand {
 
     func run() async throws {
       let key = try signing.key.open(socket: signing.submit.socket.socket)
-      let note: JSONValue = .string("its destination is \(printable(destination))")
-      try await signing.send(with: key, clientID: clientId, adding: { _ in ["note": note] }) { terms in
+      let facts = ReceiptFacts(note: "its destination is \(printable(destination))")
+      try await signing.send(with: key, clientID: clientId, adding: { _ in facts }) { terms in
         let request = try WithdrawalRequest(
           of: amount.value, to: destination, source: source, isPublic: isPublic, terms: terms)
         let cipher = request.isEncrypted ? try await signing.submit.destinationCipher(for: key) : nil

@@ -49,15 +49,15 @@ extension OrderCommand.Place {
   }
 
   /// Says which legs an order in a combo buys and sells. A sealed order asks the node nothing.
-  func legFacts() async -> [String: JSONValue] {
+  func legFacts() async -> ReceiptFacts {
     guard !seal.sealed, instrument.uppercased().contains("COMBO"), let terms = try? await signing.terms(),
       let combos = try? await ComboDirectory.all(at: signing.submit.api(), terms: terms, timeout: signing.duration),
       let combo = try? terms.instrument(instrument), let legs = combos[combo]
-    else { return [:] }
+    else { return ReceiptFacts() }
     let trade = Spread.words(for: side == .buy ? .buy : .sell, quantity.value, of: legs, terms: terms)
-    var facts: [String: JSONValue] = ["legsInWords": .string("the order " + trade)]
+    var facts = ReceiptFacts(legsInWords: "the order " + trade)
     if (try? leg.spread(terms))?.isAsListed == false {
-      facts["note"] = .string("in \(instrument) this is \(listedTerms), and `order amend` counts that way")
+      facts.note = "in \(instrument) this is \(listedTerms), and `order amend` counts that way"
     }
     return facts
   }

@@ -1,5 +1,6 @@
 // `novation order place|cancel|amend|list`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -171,12 +172,13 @@ struct OrderCommand: AsyncParsableCommand {
         price = try await market.price(side, instrument, by: signing, isSealed: seal.sealed)
       }
       let onlyCloses = try await triggersOnlyClose(side)
-      let text = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: onlyCloses) }
-      let note: [String: JSONValue] = text.map { ["note": .string($0)] } ?? [:]
+      let note = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: onlyCloses) }
       var shortfall: CommandFailure?
-      let adding = { (receipt: JSONValue) async -> [String: JSONValue] in
+      let adding = { (receipt: ReceiptDocument) async -> ReceiptFacts in
         if tradesAtMarket { shortfall = MarketOptions.shortfall(in: receipt) }
-        return note.merging(await legFacts()) { $1 }
+        var facts = await legFacts()
+        facts.note = facts.note ?? note
+        return facts
       }
       try await signing.send(with: key, seal: seal, adding: adding) { terms in
         let instrument = try terms.instrument(instrument)
@@ -252,12 +254,12 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     private func presentPrice() async throws -> Price {
-      let orders: [JSONValue] = try await signing.submit.api()
+      let orders = try await signing.submit.api()
         .openOrders(of: try signing.account(), timeout: signing.duration)
       let order = orders.first {
-        id.map { String($0) } == $0.text("id") || clientId != nil && clientId.map { String($0) } == $0.text("clientId")
+        id.map { String($0) } == $0.id || clientId != nil && clientId.map { String($0) } == $0.clientId
       }
-      guard let price = order.flatMap({ Decimal.parse($0.text("price"), scale: Decimal.moneyScale) }) else {
+      guard let price = Price(usd: order?.price) else {
         throw CommandFailure(
           .failed, "the account has no open order with ID \(id ?? clientId ?? 0)", hint: "see `novation order list`")
       }
@@ -333,19 +335,17 @@ struct CancelSelection: ParsableArguments {
           .usage, "a sealed cancel must not read the account, so it cannot leave the stops", hint: "add --all")
       }
       let terms = try await signing.terms()
-      let account = try await signing.submit.api()
-        .read(RequestPath("accounts", signing.account().hex), timeout: signing.duration)
+      let account = try await signing.submit.api().account(signing.account(), timeout: signing.duration)
       let cancel = try RestingOrderCancel(selector(terms), of: account, terms: terms)
       actions = cancel.actions
       if cancel.stopsKept > 0 { note = "stop and take-profit orders stay; --all cancels them too" }
     }
     // An order that has just filled must not keep the others from being cancelled.
     let mode: TransactionMode = actions?.count ?? 1 > 1 ? .bestEffort : .allOrNothing
-    let adding = { (receipt: JSONValue) -> [String: JSONValue] in
+    let adding = { (receipt: ReceiptDocument) -> ReceiptFacts in
       // Where one order is named, the engine refuses if there is none.
-      let isEmpty = receipt["status"] == "final" && receipt["orders"]?.array?.isEmpty == true
-      let text = isEmpty ? "no \(triggers ? "triggers" : "orders") to cancel" : note
-      return text.map { ["note": .string($0)] } ?? [:]
+      let isEmpty = receipt.status == "final" && receipt.orders.isEmpty
+      return ReceiptFacts(note: isEmpty ? "no \(triggers ? "triggers" : "orders") to cancel" : note)
     }
     try await signing.send(mode: mode, seal: seal, adding: adding) { terms in
       try actions ?? [.cancel(selector(terms))]

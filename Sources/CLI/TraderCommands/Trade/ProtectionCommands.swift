@@ -132,11 +132,10 @@ struct FundCommand: AsyncParsableCommand {
         throw CommandFailure(
           .failed, "nothing was signed: this is no deposit, but \(gift)", hint: "to give it away, add --gift")
       }
-      let version = try await signing.submit.api().read(RequestPath("parameters"), timeout: signing.duration)
-      guard version["protocolVersion"]?.integer ?? 0 >= 3 else {
+      guard try await signing.submit.api().progress(timeout: signing.duration).protocolVersion >= 3 else {
         throw CommandFailure(.failed, "this needs protocol version 3", hint: "nothing was sent")
       }
-      try await signing.send(clientID: clientId, adding: { _ in ["note": .string("this is \(gift)")] }) { _ in
+      try await signing.send(clientID: clientId, adding: { _ in ReceiptFacts(note: "this is \(gift)") }) { _ in
         [.transfer(to: fund.id, amount: amount.value)]
       }
     }

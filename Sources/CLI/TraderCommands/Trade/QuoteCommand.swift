@@ -1,5 +1,6 @@
 // `novation quote set|protect` and `novation lease`: what market makers use.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -94,14 +95,12 @@ struct QuoteCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      let account: JSONValue =
-        off
-        ? .null
-        : try await signing.submit.api().read(RequestPath("accounts", signing.account().hex), timeout: signing.duration)
+      let present =
+        off ? [] : try await signing.submit.api().account(signing.account(), timeout: signing.duration).protections
       try await signing.send { terms in
         let id = try terms.underlying(underlying)
         guard !off else { return [.protect(Protection(underlying: id, window: Self.defaultWindow))] }
-        return [.protect(try protection(of: id, keeping: KeptProtections(of: account, terms: terms)))]
+        return [.protect(try protection(of: id, keeping: KeptProtections(present, terms: terms)))]
       }
     }
 

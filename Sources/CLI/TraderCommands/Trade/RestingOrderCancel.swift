@@ -3,6 +3,7 @@
 // The network's mass cancels take both. But a trader who clears her bids in an instrument does not mean to leave her position
 // there without its stop. So if the selection has stops, its orders are cancelled by their IDs.
 
+import APIModel
 import Clearing
 import Client
 import CommandKit
@@ -14,17 +15,14 @@ struct RestingOrderCancel {
   /// How many stops and take-profits of the selection stay.
   let stopsKept: Int
 
-  /// `account` is the node's document of the account.
-  init(_ selector: CancelSelector, of account: JSONValue, terms: NetworkTerms) throws(CommandFailure) {
-    func selected(_ list: String) -> [JSONValue] {
-      (account[list]?.array ?? []).filter { Self.isSelected($0, by: selector, terms: terms) }
-    }
-    stopsKept = selected("triggers").count
+  init(_ selector: CancelSelector, of account: AccountDocument, terms: NetworkTerms) throws(CommandFailure) {
+    stopsKept = account.triggers.count { Self.selects(selector, $0.instrument, side: $0.side, terms: terms) }
     guard stopsKept > 0 else {
       actions = [.cancel(selector)]
       return
     }
-    actions = selected("orders").compactMap { UInt64($0.text("id")) }.map { .cancel(.order($0)) }
+    let selected = account.orders.filter { Self.selects(selector, $0.instrument, side: $0.side, terms: terms) }
+    actions = selected.compactMap { UInt64($0.id) }.map { .cancel(.order($0)) }
     guard (1...Limits.maxActions).contains(actions.count) else {
       throw CommandFailure(
         .failed,
@@ -35,13 +33,13 @@ struct RestingOrderCancel {
     }
   }
 
-  private static func isSelected(_ order: JSONValue, by selector: CancelSelector, terms: NetworkTerms) -> Bool {
-    guard let instrument = try? terms.instrument(order.text("instrument")) else { return false }
+  private static func selects(_ selector: CancelSelector, _ name: String, side: String, terms: NetworkTerms) -> Bool {
+    guard let instrument = try? terms.instrument(name) else { return false }
     switch selector {
     case .instrument(let wanted): return instrument == wanted
     case .underlying(let wanted): return instrument.underlying == wanted
     case .expiry(let underlying, let expiry): return instrument.underlying == underlying && instrument.expiry == expiry
-    case .side(let side): return Side(name: order.text("side")) == side
+    case .side(let wanted): return Side(name: side) == wanted
     default: return false
     }
   }

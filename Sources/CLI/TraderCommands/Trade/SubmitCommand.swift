@@ -1,5 +1,6 @@
 // `novation submit`: canonical bytes that are signed already, or actions in JSON to sign.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -54,7 +55,7 @@ struct SubmitCommand: AsyncParsableCommand {
 
   private func submit(_ signed: SignedTransaction, for chain: Digest) async throws -> NodeAPI.Submission {
     var result = try await options.submit(signed)
-    if let refusal = result.refusal, refusal.receipt["error"]?["code"]?.string == "malformed",
+    if let refusal = result.refusal, refusal.receipt.error?.code == "malformed",
       (try? await options.api().isUnrelated(to: chain, timeout: options.timeout.timeout.duration)) == true
     {
       (result.receipt, result.failure) = (refusal.receipt, refusal.failure)

@@ -101,9 +101,9 @@ extension APIServer {
     }
     // Clients sign with these numbers, so they must be final.
     terms.underlyings = underlyings
-    let document: GenesisDocument = GenesisDocument(genesis: info.genesis, terms: terms, at: point)
-    guard wantsProof else { return APIResponse.json(document) }
-    return APIResponse.json(ProvenGenesis(document: document, bytes: Hex.encode(info.genesis.wireBytes)))
+    var document = GenesisDocument(genesis: info.genesis, terms: terms, at: point)
+    if wantsProof { document.bytes = Hex.encode(info.genesis.wireBytes) }
+    return APIResponse.json(document)
   }
 
   private static func notices(_ replica: Replica) -> [MarketChangeDocument]? {
@@ -132,19 +132,5 @@ extension APIServer {
     return .init(
       target: replica.networkHeight, blocksPerSecond: rate.map { ($0 * 10).rounded() / 10 }, secondsLeft: left,
       stateHeight: nil, statePercent: nil)
-  }
-}
-
-/// The genesis document with the canonical bytes whose hash is the chain ID.
-private struct ProvenGenesis: Encodable {
-  private enum Key: CodingKey { case bytes }
-
-  let document: GenesisDocument
-  let bytes: String
-
-  func encode(to encoder: any Encoder) throws {
-    try document.encode(to: encoder)
-    var container: KeyedEncodingContainer<Key> = encoder.container(keyedBy: Key.self)
-    try container.encode(bytes, forKey: .bytes)
   }
 }

@@ -54,7 +54,7 @@ public struct DepositGuard: Sendable {
 
   private func isDelegatedKey(_ account: AccountID) async -> Bool {
     do {
-      _ = try await api.read(RequestPath("accounts", account.hex), timeout: timeout)
+      _ = try await api.account(account, timeout: timeout)
       return false
     } catch {
       return error.description.contains(Self.delegationPhrase)

@@ -1,5 +1,6 @@
 // Reads from a node what a `PriceGuard` compares prices with, and remembers it. It leaves out what is recent enough.
 
+import APIModel
 import ClearingModel
 import Platform
 import Primitives
@@ -44,9 +45,15 @@ final class MarkReader: Sendable {
     async throws(CommandFailure)
   {
     guard !(isCombos ? known.combos : known.contracts).knows(nil, since: oldest) else { return }
-    let path = isCombos ? "combos" : "instruments"
     var list = MarketMemory.List()
-    list.noteAll(try await read(RequestPath(path), timeout)?[path]?.array ?? [])
+    if isCombos {
+      let combos = try await read(CombosDocument.self, at: RequestPath("combos"), timeout)?.combos ?? []
+      list.noteAll(combos.map(MarketMemory.Listing.init))
+    } else {
+      let contracts =
+        try await read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout)?.instruments ?? []
+      list.noteAll(contracts.map(MarketMemory.Listing.init))
+    }
     remember { if isCombos { $0.combos = list } else { $0.contracts = list } }
   }
 
@@ -62,15 +69,16 @@ final class MarkReader: Sendable {
     let missing = contracts.filter { !known.contracts.knows($0, since: oldest) }
     guard let name = missing.first else { return }
     guard missing.count == 1 else { return try await readList(isCombos: false, unlessSince: oldest, timeout) }
-    let document = try await read(RequestPath("instruments", name), timeout)?["instrument"]
-    remember { $0.contracts.note(document, of: name) }
+    let document = try await read(InstrumentReadDocument.self, at: RequestPath("instruments", name), timeout)?
+      .instrument
+    remember { $0.contracts.note(document.map(MarketMemory.Listing.init), of: name) }
   }
 
   private func readForwards(unlessSince oldest: ContinuousClock.Instant, _ timeout: Duration)
     async throws(CommandFailure)
   {
     guard !known.hasForwards(since: oldest) else { return }
-    let forwards = MarkedForwards(try await read(RequestPath("oracle"), timeout) ?? .null)
+    let forwards = MarkedForwards(try await read(OracleDocument.self, at: RequestPath("oracle"), timeout))
     remember { $0.forwards = forwards }
   }
 
@@ -78,12 +86,14 @@ final class MarkReader: Sendable {
     async throws(CommandFailure)
   {
     guard !known.hasOrders(of: account, since: oldest) else { return }
-    let orders = try await read(RequestPath("accounts", account.hex), timeout)?["orders"]?.array ?? []
+    let orders = try await read(AccountDocument.self, at: RequestPath("accounts", account.hex), timeout)?.orders ?? []
     remember { $0.noteAllOrders(orders, of: account) }
   }
 
   /// Nil if the node says that there is no such thing. The network then rejects the order, and explains why.
-  private func read(_ path: RequestPath, _ timeout: Duration) async throws(CommandFailure) -> JSONValue? {
+  private func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath, _ timeout: Duration)
+    async throws(CommandFailure) -> Document?
+  {
     let reply: HTTPReply
     do {
       reply = try await api.sendPatiently(.get(path.with("consistency", "local").description), timeout)
@@ -95,9 +105,6 @@ final class MarkReader: Sendable {
       if refusal.code == "notFound" { return nil }
       throw refusal.failure
     }
-    guard let document = JSONText.parse(JSONValue.self, reply.body), document.object != nil else {
-      throw NodeAPI.failure(.malformed("expected a JSON object"))
-    }
-    return document
+    return try NodeAnswer<Document>(reply.body).document
   }
 }

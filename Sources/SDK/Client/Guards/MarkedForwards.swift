@@ -1,5 +1,6 @@
 // The oracle's forwards, which turn the volatility of an order into the price that the network will give it.
 
+import APIModel
 import ClearingModel
 import Platform
 import Pricing
@@ -18,15 +19,15 @@ struct MarkedForwards: Sendable {
   private let marketTime: Timestamp
   private var forwards: [Expiry: Price] = [:]
 
-  /// From the document of `/v1/oracle`.
-  init(_ oracle: JSONValue) {
-    marketTime = oracle["marketTime"]?.string.flatMap(ISO8601.parse) ?? 0
-    for underlying in oracle["underlyings"]?.array ?? [] {
-      for expiry in underlying["expiries"]?.array ?? [] {
-        guard let symbol = underlying["name"]?.string, let time = expiry["expiry"]?.string.flatMap(ISO8601.parse),
-          let forward = expiry.price("forward"), (1...Limits.maxPrice).contains(forward)
+  /// Without a document it has no forwards.
+  init(_ oracle: OracleDocument?) {
+    marketTime = oracle.flatMap { ISO8601.parse($0.marketTime) } ?? 0
+    for underlying in oracle?.underlyings ?? [] {
+      for expiry in underlying.expiries {
+        guard let time = ISO8601.parse(expiry.expiry), let forward = Price(usd: expiry.forward),
+          (1...Limits.maxPrice).contains(forward)
         else { continue }
-        forwards[Expiry(underlying: symbol, time: time)] = forward
+        forwards[Expiry(underlying: underlying.name, time: time)] = forward
       }
     }
   }

@@ -1,7 +1,8 @@
 // What a typed price is compared with: the mark of a contract or of several legs, and how far from it a price may be.
 
+public import APIModel
 import ClearingModel
-public import Platform
+import Platform
 public import Primitives
 
 struct MarkedPrices: Sendable {
@@ -24,12 +25,12 @@ struct MarkedPrices: Sendable {
   private var urgentTolerance: Int128 { max(min(abs(Int128(mark)) / 2, index / 20), toleranceMin) }
   private var slipTolerance: Int128 { max(urgentTolerance / Self.slipToleranceDivisor, 2 * tick) }
 
-  /// From a node's document of a contract; nil while it has no mark.
-  init?(contract: JSONValue) {
-    guard let mark = contract.price("markPrice") else { return nil }
+  /// Of one contract; nil while it has no mark.
+  init?(mark: Price?, index: Price?, tick: Price?) {
+    guard let mark else { return nil }
     self.mark = mark
-    index = Int128(contract.price("index") ?? 0)
-    tick = Int128(contract.price("tick") ?? 0)
+    self.index = Int128(index ?? 0)
+    self.tick = Int128(tick ?? 0)
     contracts = 1
   }
 
@@ -88,9 +89,9 @@ public enum CoinPriceCheck {
   private static let dollar: Price = 1_000_000
 
   /// Nil unless the price is below 1 USD and a twentieth of the mark, and within a factor of five of the mark in coin.
-  public static func remark(on price: Price, _ instrument: JSONValue) -> String? {
-    guard let mark = instrument.price("markPrice"), let index = instrument.price("index") else { return nil }
-    return remark(on: price, of: instrument["name"]?.string ?? "", mark: mark, index: index)
+  public static func remark(on price: Price, _ instrument: InstrumentDocument) -> String? {
+    guard let mark = Price(usd: instrument.markPrice), let index = Price(usd: instrument.index) else { return nil }
+    return remark(on: price, of: instrument.name, mark: mark, index: index)
   }
 
   static func remark(on price: Price, of name: String, mark: Price, index: Price) -> String? {
@@ -105,11 +106,11 @@ public enum CoinPriceCheck {
 }
 
 extension Price {
-  var usdText: String { HumanText.decimal(Decimal.format(self, scale: Decimal.moneyScale)) }
-}
-
-extension JSONValue {
-  func price(_ key: String) -> Price? {
-    self[key]?.string.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
+  /// From a document's decimal text of dollars; nil if there is none, or it is no such number.
+  package init?(usd text: String?) {
+    guard let text, let value = Decimal.parse(text, scale: Decimal.moneyScale) else { return nil }
+    self = value
   }
+
+  package var usdText: String { HumanText.decimal(Decimal.format(self, scale: Decimal.moneyScale)) }
 }

@@ -1,12 +1,13 @@
 // The marks and open orders that a `PriceGuard` has seen, so that it need not ask the node about each order.
 
+import APIModel
 import ClearingModel
-import Platform
 import Primitives
 
 struct MarketMemory: Sendable {
   /// What is kept of a contract's or a combo's document.
   struct Listing: Sendable {
+    let name: String
     let prices: MarkedPrices?
     let index: Price?
     let tick: Price?
@@ -15,13 +16,25 @@ struct MarketMemory: Sendable {
     /// Empty for a contract.
     let legs: [(name: String, ratio: Int64)]
 
-    init(_ document: JSONValue) {
-      prices = MarkedPrices(contract: document)
-      index = document.price("index")
-      tick = document.price("tick")
-      bestBid = ["bestBid", "impliedBid"].compactMap(document.price).max()
-      bestAsk = ["bestAsk", "impliedAsk"].compactMap(document.price).min()
-      legs = (document["legs"]?.array ?? []).map { ($0["instrument"]?.string ?? "", $0["ratio"]?.integer ?? 0) }
+    init(_ contract: InstrumentDocument) {
+      name = contract.name
+      index = Price(usd: contract.index)
+      tick = Price(usd: contract.tick)
+      prices = MarkedPrices(mark: Price(usd: contract.markPrice), index: index, tick: tick)
+      bestBid = Price(usd: contract.bestBid)
+      bestAsk = Price(usd: contract.bestAsk)
+      legs = []
+    }
+
+    /// Its best prices are those of its own book or of its legs' books, whichever are better.
+    init(_ combo: ComboDocument) {
+      name = combo.name
+      index = nil
+      tick = Price(usd: combo.tick)
+      prices = MarkedPrices(mark: Price(usd: combo.markPrice), index: nil, tick: tick)
+      bestBid = [combo.bestBid, combo.impliedBid].compactMap(Price.init(usd:)).max()
+      bestAsk = [combo.bestAsk, combo.impliedAsk].compactMap(Price.init(usd:)).min()
+      legs = combo.legs.map { ($0.instrument, $0.ratio) }
     }
   }
 
@@ -45,13 +58,13 @@ struct MarketMemory: Sendable {
 
     func listing(_ name: String) -> Listing? { rows[name]?.listing }
 
-    mutating func note(_ document: JSONValue?, of name: String) { rows[name] = (document.map(Listing.init), .now) }
+    mutating func note(_ listing: Listing?, of name: String) { rows[name] = (listing, .now) }
 
     /// Replaces everything, which also forgets expired contracts.
-    mutating func noteAll(_ documents: [JSONValue]) {
+    mutating func noteAll(_ listings: [Listing]) {
       wholeReadAt = .now
       rows = [:]
-      for document in documents { note(document, of: document["name"]?.string ?? "") }
+      for listing in listings { note(listing, of: listing.name) }
     }
   }
 
@@ -87,31 +100,41 @@ struct MarketMemory: Sendable {
     orders[OrderKey(account: account, reference: reference)]
   }
 
-  mutating func noteAllOrders(_ documents: [JSONValue], of account: AccountID) {
-    noteOrders(documents, of: account, mayBeReduceOnly: false)
+  mutating func noteAllOrders(_ documents: [OrderDocument], of account: AccountID) {
+    forgetOrdersIfFull()
+    for document in documents {
+      guard let id = UInt64(document.id), let price = Price(usd: document.price), let side = Side(name: document.side)
+      else { continue }
+      let order = OpenOrder(
+        instrument: document.instrument, side: side, price: price, isReduceOnly: document.reduceOnly)
+      note(order, id: id, clientID: document.clientId, of: account)
+    }
     ordersReadAt[account] = .now
   }
 
-  /// Takes the `orders` of a receipt or of an account. A receipt gives no flags, so its sender says what they may be.
-  mutating func noteOrders(_ documents: [JSONValue], of account: AccountID, mayBeReduceOnly: Bool) {
-    if orders.count > Self.ordersMax {
-      orders = [:]
-      ordersReadAt = [:]
-    }
-    for document in documents {
-      guard let instrument = document["instrument"]?.string, let price = document.price("price"),
-        let id = document["id"]?.scalarText.flatMap({ UInt64($0) }),
-        // The receipt of an amendment does not give the side.
-        let side = document["side"]?.string.flatMap({ Side(name: $0) }) ?? order(.order(id), of: account)?.side
-      else { continue }
-      let isReduceOnly =
-        document["reduceOnly"].map { $0 == .bool(true) } ?? self.order(.order(id), of: account)?.isReduceOnly
+  /// A receipt gives no flags, so its sender says what they may be.
+  mutating func noteOrders(in receipt: ReceiptDocument, of account: AccountID, mayBeReduceOnly: Bool) {
+    forgetOrdersIfFull()
+    for document in receipt.orders {
+      guard let id = UInt64(document.id), let price = Price(usd: document.price) else { continue }
+      let known = order(.order(id), of: account)
+      // The receipt of an amendment does not give the side.
+      guard let side = document.side.flatMap({ Side(name: $0) }) ?? known?.side else { continue }
       let order = OpenOrder(
-        instrument: instrument, side: side, price: price, isReduceOnly: isReduceOnly ?? mayBeReduceOnly)
-      orders[OrderKey(account: account, reference: .order(id))] = order
-      if let clientID = document["clientId"]?.scalarText.flatMap({ UInt64($0) }) {
-        orders[OrderKey(account: account, reference: .client(clientID))] = order
-      }
+        instrument: document.instrument, side: side, price: price, isReduceOnly: known?.isReduceOnly ?? mayBeReduceOnly)
+      note(order, id: id, clientID: document.clientId, of: account)
     }
+  }
+
+  private mutating func note(_ order: OpenOrder, id: OrderID, clientID: String?, of account: AccountID) {
+    orders[OrderKey(account: account, reference: .order(id))] = order
+    guard let clientID = clientID.flatMap({ UInt64($0) }) else { return }
+    orders[OrderKey(account: account, reference: .client(clientID))] = order
+  }
+
+  private mutating func forgetOrdersIfFull() {
+    guard orders.count > Self.ordersMax else { return }
+    orders = [:]
+    ordersReadAt = [:]
   }
 }

@@ -5,6 +5,7 @@
 // request. Before the guard refuses, it reads the marks again, because an honest price is far from the mark of before a jump.
 // `PriceRule` decides, and `MarkReader` reads.
 
+public import APIModel
 public import ClearingModel
 public import Platform
 public import Primitives
@@ -92,9 +93,9 @@ public final class PriceGuard: Sendable {
   }
 
   /// Learns the orders in the receipt of these actions, so that amending them costs no request.
-  public func note(_ receipt: JSONValue, of actions: [Action], by account: AccountID) {
+  public func note(_ receipt: ReceiptDocument, of actions: [Action], by account: AccountID) {
     let mayBeReduceOnly = PricedRequest(actions, of: account).orders.contains(where: \.reduceOnly)
-    reader.remember { $0.noteOrders(receipt["orders"]?.array ?? [], of: account, mayBeReduceOnly: mayBeReduceOnly) }
+    reader.remember { $0.noteOrders(in: receipt, of: account, mayBeReduceOnly: mayBeReduceOnly) }
   }
 
   private func objectionToExits(in request: PricedRequest) -> PriceRule.Objection? {

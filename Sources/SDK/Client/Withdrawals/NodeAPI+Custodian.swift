@@ -1,5 +1,6 @@
 // The key to which a withdrawal's destination is encrypted. A node that could name its own would read the bank account.
 
+import APIModel
 import ChainModel
 import ClearingModel
 import Ledger
@@ -13,8 +14,8 @@ extension NodeAPI {
   /// The present custodian's key. With a pinned or remembered group key it is proven.
   public func custodian(timeout: Duration) async throws(CommandFailure) -> PublicKey {
     guard let pin = try await trustedPin(timeout: timeout), let groupKey = pin.groupKey else {
-      let document = try await read(RequestPath("genesis"), timeout: timeout)
-      guard let key = PublicKey(hex: document["custodian"]?.string ?? "") else {
+      let document = try await read(GenesisDocument.self, at: RequestPath("genesis"), timeout: timeout)
+      guard let key = PublicKey(hex: document.custodian) else {
         throw Self.failure(.malformed("/v1/genesis lacks custodian"))
       }
       return key

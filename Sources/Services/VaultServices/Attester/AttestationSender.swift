@@ -1,5 +1,6 @@
 // Sends an attester's verdicts to the network, and counts them.
 
+import APIModel
 import ClearingModel
 import Client
 import Logging
@@ -59,10 +60,7 @@ struct AttestationSender {
       isFirstAttempt: true)
     if let failure = result.failure { throw CommandFailure(failure.code, "cannot attest: \(failure.message)") }
     var refusals: [Int: String] = [:]
-    for refusal in result.receipt["refused"]?.array ?? [] {
-      guard let index = refusal["action"]?.integer else { continue }
-      refusals[Int(index)] = printable(refusal["error"]?["code"]?.string ?? "no reason given")
-    }
+    for refusal in result.receipt.refused ?? [] { refusals[Int(refusal.action)] = printable(refusal.error.code) }
     return refusals
   }
 

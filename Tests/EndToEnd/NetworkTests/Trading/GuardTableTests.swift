@@ -85,8 +85,8 @@ extension NetworkTests {
         var answer = Answer()
         switch phase.withLock({ $0 }) {
         case .beforeJump:
-          answer.status = 200
-          answer.body = #"{"instruments": [{"name": "\#(Self.call)", "markPrice": "10"}]}"#
+          answer = forward()
+          answer.body = answer.body.replacing(/"markPrice": ?"[^"]*"/, with: #""markPrice":"10""#)
         case .failing: answer.status = 404
         case .working: answer = forward()
         }

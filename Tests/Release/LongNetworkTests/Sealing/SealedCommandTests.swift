@@ -78,8 +78,9 @@ extension NetworkTests {
 
     private static func rejection(_ code: String, of bytes: [UInt8]) -> Answer {
       let hash = TransactionCheck.hash(of: bytes).hex
+      let error = #"{"code": "\#(code)", "message": "No.", "hint": ""}"#
       return reply(
-        422, #"{"transaction": "\#(hash)", "status": "rejected", "error": {"code": "\#(code)", "message": "No."}}"#)
+        422, #"{"transaction": "\#(hash)", "status": "rejected", "orders": [], "fills": [], "error": \#(error)}"#)
     }
 
     @Test func `SEAL-2: every kind of order trades and shows the node only an envelope`() throws {

@@ -1,5 +1,6 @@
 // Answers of a node as exit codes and receipts.
 
+import APIModel
 import Clearing
 import Client
 import Platform
@@ -28,25 +29,46 @@ import Wire
     }
   }
 
-  @Test func finalReceiptSucceedsAndHasEveryKey() async throws {
-    let result = try await submit(.reply(status: 200, body: #"{"transaction":"ab","status":"final","height":3}"#))
-    #expect(result.failure == nil)
-    let keys = try #require(result.receipt.object).keys.sorted()
-    #expect(keys == ["error", "fills", "height", "index", "orders", "proof", "stateRoot", "status", "transaction"])
+  /// A receipt with these members after those that all have.
+  private static func receipt(_ status: String, _ members: String) -> String {
+    #"{"transaction":"ab","status":"\#(status)","orders":[],"fills":[],\#(members)}"#
+  }
+
+  @Test func `a final receipt succeeds, and keeps what a later release has added`() async throws {
+    let payment = #"{"action":0,"kind":"later","amount":"1","account":"a"}"#
+    let members = #""height":3,"later":1,"payments":[\#(payment)],"stopWarnings":[{"kind":"later"}],"figures":7"#
+    let result = try await submit(.reply(status: 200, body: Self.receipt("final", members)))
+    #expect(result.failure == nil && result.height == 3 && result.json["later"] == 1)
+    #expect(result.receipt.payments?.map(\.kind) == ["later"] && result.receipt.stopWarnings == nil)
+  }
+
+  @Test func `ANSWER-3: a malformed receipt is neither final nor a refusal`() async throws {
+    let error = #""error":{"code":"expired","message":"late","hint":""}"#
+    let answers: [TestAnswer] = [
+      .reply(status: 200, body: #"{"transaction":"ab","status":"final","height":3}"#),
+      .reply(status: 200, body: Self.receipt("final", #""height":-3"#)),
+      .reply(status: 422, body: Self.receipt("rejected", #""error":{"code":"expired"}"#)),
+      .reply(status: 422, body: Self.receipt("rejected", error + #","sealed":{"state":"later","fee":"0"}"#)),
+    ]
+    for answer in answers {
+      let result = try await submit(answer)
+      #expect(result.failure?.code == .unknown && result.receipt.status == "unknown", "\(answer)")
+      #expect(result.json["status"] == "unknown" && result.refusal == nil, "\(answer)")
+    }
   }
 
   @Test func rejectionIsExitCodeOneWithItsReason() async throws {
-    let body = #"{"transaction":"ab","status":"rejected","error":{"code":"margin","message":"too\nlittle","hint":""}}"#
+    let body = Self.receipt("rejected", #""error":{"code":"margin","message":"too\nlittle","hint":""}"#)
     let result = try await submit(.reply(status: 422, body: body))
     #expect(result.failure == CommandFailure(.failed, "rejected: too\u{fffd}little"))
-    #expect(result.receipt["status"] == "rejected")
+    #expect(result.receipt.status == "rejected")
   }
 
   @Test(arguments: ["gapAllowance", "aRuleOfALaterRelease"])
   func aKnownRuleWordsTheRejection(rule: String) async throws {
     let error = #"{"code":"insufficientMargin","message":"too little","hint":"","rule":"\#(rule)"}"#
     let result = try await submit(
-      .reply(status: 422, body: #"{"transaction":"ab","status":"rejected","error":\#(error)}"#))
+      .reply(status: 422, body: Self.receipt("rejected", #""error":\#(error)"#)))
     let message = try #require(result.failure).message
     #expect(message.hasPrefix(rule == "gapAllowance" ? "rejected: The gap allowance" : "rejected: too little"))
   }
@@ -55,7 +77,7 @@ import Wire
     let body = #"{"error":{"code":"busy","message":"slow down","hint":"wait"}}"#
     let result = try await submit(.reply(status: status, body: body))
     #expect(result.failure == CommandFailure(.failed, "slow down", hint: "wait"))
-    #expect(result.receipt["status"] == "rejected" && result.receipt["error"]?["code"] == "busy")
+    #expect(result.receipt.status == "rejected" && result.receipt.error?.code == "busy")
   }
 
   @Test func whatMayHaveHappenedIsUnknown() async throws {
@@ -68,7 +90,7 @@ import Wire
     for answer in outcomes {
       let result = try await submit(answer)
       #expect(result.failure?.code == .unknown, "\(answer)")
-      #expect(result.receipt["status"] == "unknown" && result.receipt["transaction"] == .string(Self.hash.hex))
+      #expect(result.receipt.status == "unknown" && result.receipt.transaction == Self.hash.hex)
     }
   }
 
@@ -77,6 +99,7 @@ import Wire
     let bodies = [
       #"{"error":{"code":\#(status),"message":"reset","status":"UNAVAILABLE"}}"#, "<html>",
       #"{"error":{"code":"upstream","message":"reset"}}"#, #"{"status":"error","transaction":"trace-7"}"#,
+      #"{"error":{"code":\#(status),"message":"reset","hint":"retry"}}"#,
     ]
     for body in bodies {
       #expect(try await submit(.reply(status: status, body: body)).failure?.code == .unknown, "\(body)")
@@ -103,7 +126,7 @@ import Wire
   @Test func unreachableNodeIsExitCodeThree() async throws {
     let result = await NodeAPI(socket: "/nonexistent/s").submit(
       [1], hash: Self.hash, wait: .final, timeoutSeconds: 1)
-    #expect(result.failure?.code == .unreachable && result.receipt["status"] == "unknown")
+    #expect(result.failure?.code == .unreachable && result.receipt.status == "unknown")
     #expect(try await read(.hangUp)?.code == .unreachable)
   }
 

@@ -67,8 +67,9 @@ private final class ScriptedNode: Sendable {
       return .reply(status: 409, body: JSONText.render(["error": error] as JSONValue))
     }
     let receipt: JSONValue = [
-      "transaction": .string(SignedTransaction(bytes: bytes).hash.hex), "error": error,
-      "status": step.code == nil ? "final" : "rejected", "sealed": step.state.map { ["state": .string($0)] } ?? .null,
+      "transaction": .string(SignedTransaction(bytes: bytes).hash.hex), "error": error, "orders": [], "fills": [],
+      "status": step.code == nil ? "final" : "rejected",
+      "sealed": step.state.map { ["state": .string($0), "fee": "0"] } ?? .null,
       "duplicateOf": step.code == "duplicateClientId" ? .string(hash(ofEnvelope: 0)) : .null,
     ]
     return .reply(status: step.code == nil ? 200 : 422, body: JSONText.render(receipt))
@@ -146,7 +147,7 @@ private final class ScriptedNode: Sendable {
         .init(code: "sealKeyChanged", keys: [keys[0], keys[2]]), .init(state: "opened"),
       ])
     let result = try await node.submit()
-    #expect(result.failure == nil && result.receipt["transaction"]?.string == node.hash(ofEnvelope: 2))
+    #expect(result.failure == nil && result.receipt.transaction == node.hash(ofEnvelope: 2))
     #expect(node.envelopes.map(\.sealingKey) == keys)
     #expect(Set(node.envelopes.map(\.clientID)).count == 1 && Set(node.envelopes.map(\.nonce)).count == 3)
   }
@@ -154,7 +155,7 @@ private final class ScriptedNode: Sendable {
   @Test func `SEAL-11: a made-up change of key gets no second envelope`() async throws {
     let node = try ScriptedNode(keys: [keys[0]], [.init(code: "sealKeyChanged", state: "dropped")])
     let result = try await node.submit(timeoutSeconds: 3)
-    #expect(node.envelopes.count == 1 && result.failure?.code == .unknown && result.receipt["status"] == "unknown")
+    #expect(node.envelopes.count == 1 && result.failure?.code == .unknown && result.receipt.status == "unknown")
   }
 
   @Test func `SEAL-11: a key that comes too late gets no second envelope`() async throws {
@@ -169,7 +170,7 @@ private final class ScriptedNode: Sendable {
     let node = try ScriptedNode(
       keys: [keys[0]], [.init(code: "sealKeyChanged", keys: [keys[1]]), .init(code: "duplicateClientId")])
     let result = try await node.submit()
-    #expect(result.failure?.code == .unknown && result.receipt["transaction"]?.string == node.hash(ofEnvelope: 0))
+    #expect(result.failure?.code == .unknown && result.receipt.transaction == node.hash(ofEnvelope: 0))
   }
 
   @Test(arguments: [("sealingUnavailable", "abandoned"), ("expired", "dropped"), ("badPrice", "opened")])

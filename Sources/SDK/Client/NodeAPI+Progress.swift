@@ -1,0 +1,20 @@
+// How far a node's network has come: its height, and the rules in force.
+
+package import Platform
+package import Primitives
+
+extension NodeAPI {
+  /// Two members of `StatusDocument`. Stop orders and revocations depend on them, so they are read without the rest, in which a
+  /// later release may name conditions that this one cannot decode.
+  package struct NetworkProgress: Decodable {
+    package let height: Height
+    package let protocolVersion: ProtocolVersion
+
+    package var rules: ProtocolRules { ProtocolRules(version: protocolVersion) }
+  }
+
+  /// On the node's word.
+  package func progress(timeout: Duration) async throws(CommandFailure) -> NetworkProgress {
+    try await read(NetworkProgress.self, at: RequestPath("status"), timeout: timeout)
+  }
+}
