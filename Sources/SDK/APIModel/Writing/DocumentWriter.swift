@@ -1,5 +1,8 @@
 // Writes the most requested documents straight from the engine's values. The bytes equal those of the `Codable`
 // documents with sorted keys, which remain the definition; `DocumentWriterTests` compares the two.
+//
+// `JSONEncoder` builds a tree of strings for every document and sorts its keys. This writer came together with the direct
+// path, and `DirectService` has the measurement of both.
 
 public import ChainModel
 public import ClearingModel

@@ -1,5 +1,8 @@
 // Writes market data straight from the engine's values, as `DocumentWriter` does for receipts and accounts. The bytes equal
 // those of the `Codable` documents with sorted keys; `DocumentWriterTests` compares the two.
+//
+// With 50 subscribers, a cancel through an observer took 366 ms at the median in release 0.2.0, and 21 ms in 0.3.0 (the row
+// `venue` of `make bench`). That release brought this writer, but also moved the streams off the replica's loop.
 
 public import ClearingModel
 import Platform
