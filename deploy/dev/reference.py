@@ -31,9 +31,9 @@ def find(pattern: str, text: str, what: str) -> re.Match[str]:
     return found
 
 
-def read(*paths: Path) -> str:
-    """Files, and the Swift files in folders."""
-    files = [file for path in paths for file in (sorted(path.rglob("*.swift")) if path.is_dir() else [path])]
+def read(path: Path) -> str:
+    """A file, or the Swift files in a folder."""
+    files = sorted(path.rglob("*.swift")) if path.is_dir() else [path]
     return "".join(file.read_text("utf-8") for file in files)
 
 
@@ -148,19 +148,11 @@ def market_parameters(genesis: Path, model: Path) -> Iterator[Row]:
             yield {"Parameter": f"`{section.lower()}.{key}`", "Default": value, "Meaning": found.comment}
 
 
-def metrics(*folders: Path) -> Iterator[Row]:
-    source = read(*folders)
-    for name, kind in sorted((n, k) for k, n in re.findall(r'(?i)\b(gauge|counter|histogram)s?\(\s*"(\w+)"', source)):
-        meaning = find(rf'"{name}",(?:\s+[\w.]+,)?\s+{STRING}\s*[,)]', source, f"the help text of {name}")[1]
-        yield {"Metric": f"`{name}`", "Type": kind.lower(), "Meaning": meaning}
-
-
 KINDS: list[Callable[..., Iterator[Row]]] = [
     rejections,
     actions,
     network_parameters,
     market_parameters,
-    metrics,
 ]
 
 

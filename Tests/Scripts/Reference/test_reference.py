@@ -46,7 +46,6 @@ class ReferenceTests(unittest.TestCase):
         for kind, source, old, new in (
             ("rejections", f"{MODEL}/Rejection.swift", " = 0\n", "  case novel = 255\n"),
             ("actions", f"{MODEL}/Transactions/ActionTag.swift", " = 0\n", "  case novel = 255\n"),
-            ("metrics", "Sources/Node/Node/Metrics/NodeMetrics.swift", "{\n", '.gauge("novel", help)\n'),
         ):
             with self.subTest(kind):
                 self.prepare(kind, source)
@@ -66,6 +65,11 @@ class ReferenceTests(unittest.TestCase):
     def test_every_metric_of_an_alert_or_a_panel_is_found(self) -> None:
         used = "".join(path.read_text() for path in (ROOT / "deploy/monitoring").iterdir())
         names = set(re.findall(r"\b(novation_\w+?)(?:_bucket|_sum|_count)?\b", used))
-        page = (ROOT / "docs/spec/operations/metrics.md").read_text()
+        sources = "".join(path.read_text() for path in (ROOT / "Sources").rglob("*.swift"))
+        declared = re.findall(r'(?i)\b(gauge|counter|histogram)s?\(\s*"(\w+)"', sources)
+        kinds = {name: kind.lower() for kind, name in declared}
         self.assertGreater(len(names), 40)
-        self.assertEqual({name for name in names if f"| `{name}` |" not in page}, set())
+        self.assertEqual(names - kinds.keys(), set())
+        # The alerts' tests scrape no attester, and their rules take its series for gauges.
+        rules = (ROOT / "deploy/monitoring/prometheus.rules.yml").read_text()
+        self.assertEqual({kinds[name] for name in re.findall(r"novation_vault_\w+", rules)}, {"gauge"})

@@ -25,14 +25,6 @@ extension NetworkTests {
       #expect(Set(cases.matches(of: /alertname: (\w+), exp_alerts: \[\]/).map(\.1)) == alerts)
     }
 
-    /// The reference is generated from the sources.
-    @Test func everyWatchedSeriesOfTheVaultIsInTheReference() {
-      let reference: String = Package.text("docs/spec/operations/metrics.md")
-      let names: [String] = Package.text(Self.rules).matches(of: /novation_vault_\w+/).map { String($0.0) }
-      #expect(!names.isEmpty)
-      for name in names { #expect(reference.contains("| `\(name)` | gauge |"), "\(name)") }
-    }
-
     @Test(.enabled(if: hasPromtool, noPromtool)) func theCasesPass() {
       let script = Package.path("Tests/EndToEnd/Alerts/run_cases.py")
       for arguments in [
