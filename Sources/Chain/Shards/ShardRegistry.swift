@@ -1,5 +1,12 @@
 // The anchor's side of the shard protocol (docs/spec/networks/shards.md). It hands each request to the part that owns its
 // records, and moves each shard through its statuses. It executes nothing of a shard and trusts nothing that one says.
+//
+// Money comes home as cumulative totals, and not as packets. So nothing is in transit at a closure, and a claim that
+// fails blocks no other. A shard has no links, because a sponsor would pay on a certificate that can be reverted. It
+// takes its margins and fees from the anchor, or its committee could take its traders' money with valid blocks.
+//
+// A backlog pauses the halt clock, because traders and false challengers can cause one and must not cost an honest
+// committee its bonds. The pause is bounded, or a committee could buy censorship for ever.
 
 @_exported public import ChainModel
 public import Clearing

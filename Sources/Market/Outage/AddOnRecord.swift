@@ -1,4 +1,8 @@
 // The add-on of an underlying, and the pace at which it follows its target (DSR-8).
+//
+// A review waits for a counted round, so that backdated blocks cannot hold reviews inside an outage, and a long halt
+// never causes several steps at once. Stress cancels an announced rise as well as a new one, so the announced rate is
+// an upper bound. A lowered maximum acts at once, because that restricts nobody.
 
 public import Ledger
 public import Primitives

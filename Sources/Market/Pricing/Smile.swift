@@ -1,4 +1,7 @@
 // The volatilities of one expiry as a smooth curve through nine pillars (SURF-1).
+//
+// An SVI slice would not do. Its five parameters cannot follow the sharp bottom and the uneven wings of a smile in a
+// crash.
 
 /// Variance as a function of a strike's *place*: its log-moneyness in 1e-4 standard deviations of the middle volatility.
 ///

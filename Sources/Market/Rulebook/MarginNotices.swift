@@ -4,6 +4,10 @@
 // margins too, as the margin floor (MARGIN-5), the stop level (STOP-9) and the shapes of smiles (MARGIN-9) did. Such a
 // rule applies to the initial margin at once, and its notice has a record here. No notice runs while nobody can
 // act.
+//
+// A lower risk parameter waits too. Margin is not monotone in all of them, since a smaller range moves the scenarios,
+// and lower margins put the members' contributions at risk. A higher initial margin does not wait, or traders could add
+// risk and withdraw on the old terms throughout a crisis.
 
 import ClearingModel
 import Governance

@@ -1,4 +1,8 @@
 // A member's statement that it holds no share of a committee key.
+//
+// Reports are on the chain, so every node draws the same conclusion, and abandoning a batch needs no further
+// signatures. A lost share is not repaired. A new ceremony is short, needs no further protocol, and also serves a
+// member that was left out.
 
 public import Primitives
 public import Sodium

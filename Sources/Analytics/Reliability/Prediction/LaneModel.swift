@@ -1,4 +1,7 @@
 // When the transactions of one lane are sealed and reach other validators (PREDICT-3 of docs/spec/operations/reliability.md).
+//
+// The waits are computed from the measured traffic, and not timed. Timed waits would contain the network's latency, and would
+// not hold in a scenario with other validators down.
 
 import Primitives
 

@@ -1,4 +1,7 @@
 // ZK-8: how execution obtains the verdict on a batch, so that a host can compute it ahead.
+//
+// A verdict in the block's input would have to be supplied by every caller. A judge that verifies on the spot is always
+// right, and a node's judge only adds a cache, whose key must cover everything that is judged.
 
 public import Sodium
 

@@ -1,4 +1,7 @@
 // ZK-13 and ZK-15: the time that does not count towards a book's periods of silence and notice.
+//
+// The periods do run while only the member's own account lacks prices. A member could otherwise hold its clients with
+// one lot on a dead feed.
 
 import Clearing
 import Primitives

@@ -1,4 +1,7 @@
 // ZK-8: a batch arrives in parts, waits in the queue, and is decided when it falls due.
+//
+// A sheet's age and the deadlines count only until the batch is queued, because other members decide how long the queue
+// is. The forward is still checked at the commit.
 
 import Clearing
 import Interchain

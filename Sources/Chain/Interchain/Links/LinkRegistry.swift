@@ -1,5 +1,10 @@
 // All links of one network (docs/spec/networks/links.md). The registry keeps the links themselves and decides who may do what;
 // `Outbox` and `Inbox` move the money.
+//
+// Deadlines and the pin's age count in block time. They compare two networks' clocks, and running time means nothing outside
+// one network. Each link may keep 16,384 answers, so the number of links is bounded, and the opening fee rises so that nobody
+// can afford to take every place. A conceded parcel is not emptied automatically: no opposite position need exist on the peer,
+// so either party could force unhedged risk on the other.
 
 public import Clearing
 public import Ledger

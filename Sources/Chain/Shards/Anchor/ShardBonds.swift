@@ -1,4 +1,8 @@
 // The bonds of the shards' validators (SHARD-1), and how they are lost (SHARD-9, SHARD-10).
+//
+// Bonds deter and pay for disputes, but need not cover the vault, because safety rests on replay. Only one challenger
+// is rewarded, since a shared reward would go to whoever has most accounts. A dispute without a verdict has a cost too,
+// because the anchor cannot tell a slow replay from one that fraud has crashed.
 
 import Clearing
 import Ledger

@@ -3,6 +3,9 @@
 // A holder of key share x publishes xU for every envelope, and proves them all at once: with weights that hash every
 // point, the weighted sum of the shares is x times the weighted sum of the U. Wrong shares pass with probability 2^-128.
 // Every point is multiplied by eight before use, so any threshold of accepted bundles gives the same plain texts.
+//
+// Each envelope is decrypted separately. One key for a whole window would be cheaper, but would also open the envelopes
+// that a leader kept out of it.
 
 import Curve
 public import Primitives

@@ -11,7 +11,7 @@ public struct PoolState: Hashable, Sendable {
   public var initialMargin: Amount = 0
   public var maintenanceMargin: Amount = 0
   public var portfolio: NetPortfolio = NetPortfolio(positions: [], netCash: 0)
-  /// Its shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6); a warning is not enough.
+  /// Its shortfall is confirmed (STOP-3) on prices that the house may act on (DOUBT-6); a warning is not enough.
   public var isInLiquidation: Bool = false
   /// MARGIN-5: while the notice is running, what the floor adds to its initial margin.
   public var newMargin: Amount = 0

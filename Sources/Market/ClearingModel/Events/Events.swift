@@ -95,7 +95,7 @@ public enum CancelReason: UInt8, Sendable, WireByte {
   case reduceOnly = 5
   /// A bound was met: on the fills of an order, or on places that others have fewer of (rule 30).
   case limit = 6
-  /// The account is in liquidation (STAGE-2).
+  /// The account is in liquidation (STOP-3).
   case liquidation = 7
   /// The account's protection limits were reached.
   case protection = 8

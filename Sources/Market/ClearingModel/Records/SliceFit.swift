@@ -1,4 +1,4 @@
-// From the nine volatilities of a round to the nearest slice in the raw SVI form (Y1), in integers, so that every node has the
+// From the nine volatilities of a round to the nearest slice in the raw SVI form, in integers, so that every node has the
 // same one and none has to be proposed or believed.
 //
 // In standard deviations the pillars always stand at the same places. So m and sigma are taken from a fixed grid, for which all

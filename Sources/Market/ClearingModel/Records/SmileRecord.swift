@@ -129,7 +129,7 @@ extension SmileRecord {
 // MARK: As an SVI slice
 
 extension SmileRecord {
-  /// SURF-6: the nearest SVI slice, for clients that read one. Nothing in the state depends on it.
+  /// The nearest SVI slice, for clients that read one. Nothing in the state depends on it.
   func approximation(round: Round) -> SurfaceRecord {
     let total: Int64 = Black76.totalVolatility(volatility: smile.middle * 1_000, nanoseconds: left)
     var record: SurfaceRecord = SurfaceRecord()

@@ -420,7 +420,7 @@ public struct FeedView: Hashable, Sendable {
   public var volatilities: [Int64]
   /// Of the round, in 1e-6.
   public var confidence: Int64
-  /// Y1.
+  /// The nearest SVI slice, for clients that read one.
   package var slice: SurfaceRecord?
   /// SURF-3; nil where surfaces are not checked, and under version 1.
   public var smile: SmileRecord?

@@ -18,7 +18,7 @@ extension DefaultManagement {
       maintenance: cover.maintenance, reward: costs.offer)
   }
 
-  /// Whether an account's shortfall is confirmed (LIQ-1), on prices that the house may act on (DOUBT-6).
+  /// Whether an account's shortfall is confirmed (STOP-3), on prices that the house may act on (DOUBT-6).
   public func isShortfallCertain(of account: AccountIndex, trading: Trading, in market: inout MarketState) -> Bool {
     guard market.era.checksSolvency else {
       return EarlierRules.isShortfallCertain(account, defaults: self, trading: trading, in: &market)

@@ -1,6 +1,6 @@
 // Margin calls: after new prices, every account that may be in breach is checked (rule 25).
 //
-// Below its maintenance margin an account may only reduce its risk (STAGE-1), and liquidation begins to watch it. The call ends
+// Below its maintenance margin an account may only reduce its risk (rule 25), and liquidation begins to watch it. The call ends
 // when it covers its initial margin again. Exact margins are costly, so cheap bounds decide wherever they can (WATCH-1).
 // `SpreadReviews` chooses which accounts each block checks.
 

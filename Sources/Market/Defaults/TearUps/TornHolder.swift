@@ -1,4 +1,8 @@
 // A holder's positions in one underlying, compared with those that it had before its tear-ups (STOP-16). It trades nothing.
+//
+// There is a tolerance because a tear-up of one lot would otherwise start a repair, and each repair several more. The
+// excess that it leaves is remembered, so that many small tear-ups cannot each add a tolerance. The former portfolio does
+// not follow the owner's trades. If it did, a new hedge would count as a chosen risk, and the repair could leave it naked.
 
 import Ledger
 import Primitives

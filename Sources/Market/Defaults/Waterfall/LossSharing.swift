@@ -2,6 +2,9 @@
 //
 // All debts go through each layer together, so the work does not grow with debtors times payers. Within a layer the payers
 // share in proportion to what they can pay, and the oldest debtor is paid first.
+//
+// One insurance fund backs all underlyings, because a divided fund would cover less of the single large loss that it
+// exists for.
 
 import Ledger
 import Primitives

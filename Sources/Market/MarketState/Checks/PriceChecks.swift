@@ -20,7 +20,7 @@ extension MarketState {
   public func priceRange(_ underlying: UnderlyingID) -> Int64 { oracle.priceRange(underlying, under: rulebook.terms) }
 
   /// The most that a mark in doubt may be off by, for one lot: the largest of the mark, the strike and the last index
-  /// that was not in doubt (DOUBT-4).
+  /// that was not in doubt (DUTY-1).
   public func notionalPerLot(_ number: InstrumentIndex) -> Int128 {
     let id = marks[number].id
     let index = oracle.lastTrustedIndex(of: id.underlying) ?? 0

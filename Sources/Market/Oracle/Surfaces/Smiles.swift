@@ -1,5 +1,5 @@
 // Checks each completed round of an expiry for static arbitrage and jumps, and stores the smile that its options are marked on
-// (SURF-2 to SURF-6).
+// (SURF-2 to SURF-5).
 
 import ClearingModel
 import Governance

@@ -3,6 +3,10 @@
 // Near expiry, a long option whose strike lies between two scenarios hides a loss from both. The floor finds it by
 // looking at nine nodes in each interval. That is costly, so only the intervals that can decide a margin are summed.
 // From then on every order and fill keeps them up to date, and no check goes through the whole account twice in an epoch.
+//
+// More scenarios would still leave gaps. But an option's value is convex in the forward, so tangents and chords bound it
+// at every price. The nodes are fixed, and not the account's strikes, so that an order changes the sums without revaluing
+// the account, and its fill never raises the margin.
 
 import Primitives
 

@@ -8,6 +8,12 @@
 // Each cell has a linked list of its expiries, and the sums over them, so an order or a fill touches only one expiry. As
 // in the scenarios, the worst loss of Z1 over every subset of the open orders is exact, because each order is in one
 // expiry. In the shapes of a smile, each knot counts with its own worst subset, which can only give a larger loss.
+//
+// The knots are independent because, whatever few fixed shapes are chosen, some portfolio is immune to all of them and
+// loses by another. With fewer than five, a portfolio can lose more than its margin in a recorded crash. More knots or
+// larger moves cost delta-hedged books much more margin. A knot moves by a share of its volatility, since smiles move by
+// more points when volatility is high. Its loss is estimated from vega, which saves pricing every strike again in every
+// round.
 
 import Primitives
 

@@ -6,6 +6,10 @@
 //
 // The rule makes no exception for a purpose, such as hedging, because anybody can feign a purpose and repeat it. Whatever is
 // repeated here pays for at least half of the exposure that it adds.
+//
+// The fee counts twice because it lowers the equity, which counts twice against a two-way loss. A rebate makes no room,
+// since one owner can be both taker and maker. Nor does a challenge's stake, which can return. Every amount is continuous in
+// the equity, because a rule that jumps at a threshold can be crossed for a cent, and then cashed in.
 
 import Primitives
 

@@ -2,6 +2,9 @@
 //
 // A put that expires in an hour costs almost nothing, and would hide the risk of any future for that hour. So the losses
 // are kept by expiry, as the rungs of a ladder, and the worst result of dropping the earliest rungs counts.
+//
+// Every forward moves by the same amount. If each moved by a share of itself, a roll to a higher forward would add to
+// the gap loss, and a full allowance would refuse it (GAP-6).
 
 import Primitives
 
