@@ -1,5 +1,6 @@
 // What `novation doctor` learns from the status of a node that runs.
 
+import APIModel
 import Client
 import Networking
 import Node
@@ -16,13 +17,13 @@ extension Diagnosis {
   public mutating func askRunningNode(configurationPath: String) async {
     guard let configuration = try? NodeConfiguration.load(from: configurationPath),
       let status = try? await NodeAPI(socket: configuration.api.socket).read(
-        RequestPath("status"), timeout: .seconds(2))
+        StatusDocument.self, at: RequestPath("status"), timeout: .seconds(2))
     else { return }
     if let finding = ShareAudit.holders(in: status) { findings.append(finding) }
-    if let finding = Self.clock(in: status), let place = findings.firstIndex(where: { $0.check == "clock" }) {
+    if let finding = Self.clock(in: status.warnings), let place = findings.firstIndex(where: { $0.check == "clock" }) {
       findings[place] = finding
     }
-    for warning in status["warnings"]?.array?.compactMap(\.string) ?? [] {
+    for warning in status.warnings {
       if warning.hasPrefix(DiskStall.prefix) {
         // The finding has its own advice.
         let detail: Substring = warning.dropLast(HumanText.advise("", DiskStall.remedy).count)
@@ -33,21 +34,19 @@ extension Diagnosis {
         findings.append(Finding(check: check, state: .warning, detail: warning))
       }
     }
-    marketWarnings = status["marketWarnings"]?.array?.compactMap(\.string) ?? []
-    if let underlyings = status["underlyings"]?.array { findings.append(market(underlyings)) }
+    marketWarnings = status.marketWarnings
+    findings.append(market(status.underlyings))
   }
 
-  private func market(_ underlyings: [JSONValue]) -> Finding {
-    let detail = underlyings.map { "\($0["name"]?.string ?? "") \($0["condition"]?.string ?? "")" }.joined(
-      separator: ", ")
+  private func market(_ underlyings: [UnderlyingStatus]) -> Finding {
+    let detail = underlyings.map { "\($0.name) \($0.condition.rawValue)" }.joined(separator: ", ")
     guard !marketWarnings.isEmpty else { return Finding(check: "market", state: .fine, detail: detail) }
     return Finding(
       check: "market", state: .warning, detail: detail, advice: "See \"The market has stopped\" in docs/recovery.md.")
   }
 
   /// CLOCK-1, CLOCK-3: the ledger shows neither a jump that the node ignores, nor a block that is only notarised.
-  private static func clock(in status: JSONValue) -> Finding? {
-    let warnings = status["warnings"]?.array?.compactMap(\.string) ?? []
+  private static func clock(in warnings: [String]) -> Finding? {
     for (prefix, state) in [
       (NodeWarnings.ignoredJumpPrefix, Finding.State.warning), (NodeWarnings.chainAheadPrefix, .bad),
     ] {

@@ -1,5 +1,6 @@
 // The checks of `novation doctor` on the group key: this validator's share, spare holders, and the age of certificates.
 
+import APIModel
 import Execution
 import Ledger
 import Node
@@ -59,12 +60,10 @@ enum ShareAudit {
   }
 
   /// What a running validator knows of the other holders. Nil for an observer.
-  static func holders(in status: JSONValue) -> Finding? {
-    guard let shares = status["shares"], let holders = shares["holders"]?.integer,
-      let threshold = shares["threshold"]?.integer
-    else { return nil }
+  static func holders(in status: StatusDocument) -> Finding? {
+    guard let shares = status.shares, let holders = shares.holders, let threshold = shares.threshold else { return nil }
     let detail: String = "\(holders) validators hold a share, \(threshold) must sign"
-    guard shares["noSpare"]?.bool == true else { return Finding(check: "holders", state: .fine, detail: detail) }
+    guard shares.noSpare else { return Finding(check: "holders", state: .fine, detail: detail) }
     return Finding(
       check: "holders", state: .warning, detail: "no spare share holder: " + detail,
       advice: "Stop no validator, start those that are down, and repair any cut links. " + seeStatus)

@@ -1,12 +1,30 @@
 // `--check`: what a service would find if it started now. It locks and sends nothing, and takes none of the
 // service's ports, so it can run beside the service.
 
+import APIModel
 import Logging
 import Networking
 public import Platform
 import Primitives
 
 public struct ServiceCheck: Sendable {
+  /// What `--check --json` prints.
+  private struct Document: Encodable {
+    struct Problem: Codable {
+      let kind: String
+      let reason: String
+      let detail: String
+    }
+
+    struct Check: Encodable {
+      let subject: String
+      @Nullable var problem: Problem?
+    }
+
+    let ready: Bool
+    let checks: [Check]
+  }
+
   /// Long enough to see a few blocks of an idle network.
   private static let probingMax: Instant = 6 * Duration64.second
 
@@ -45,14 +63,12 @@ public struct ServiceCheck: Sendable {
     findings.append(ServiceHealth.Finding(subject: setting, problem: fault.map { (.duty, $0.reason, $0.remedy) }))
   }
 
-  public var document: JSONValue {
-    let checks: [JSONValue] = findings.map { finding in
-      let problem: JSONValue? = finding.problem.map {
-        ["kind": .string($0.kind.rawValue), "reason": .string($0.reason), "detail": .string($0.detail)]
-      }
-      return ["subject": .string(finding.subject), "problem": problem ?? .null]
+  public var document: some Encodable {
+    let checks = findings.map { finding in
+      let problem = finding.problem.map { Document.Problem(kind: $0.kind.rawValue, reason: $0.reason, detail: $0.detail) }
+      return Document.Check(subject: finding.subject, problem: problem)
     }
-    return ["ready": .bool(failure == nil), "checks": .array(checks)]
+    return Document(ready: failure == nil, checks: checks)
   }
 
   public var lines: [String] {

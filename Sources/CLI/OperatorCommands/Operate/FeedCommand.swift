@@ -6,6 +6,13 @@ import Feeder
 import Platform
 
 struct FeedCommand: AsyncParsableCommand {
+  /// What `--check --json` prints.
+  private struct Summary: Encodable {
+    let socket: String
+    let underlyings: [String]
+    let venues: [String]
+  }
+
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "feed", abstract: "Feed a validator with live prices from public venues.",
     discussion: """
@@ -40,10 +47,7 @@ struct FeedCommand: AsyncParsableCommand {
   }
 
   private func describe(_ settings: FeederConfiguration) {
-    let document: JSONValue = [
-      "socket": .string(settings.socket), "underlyings": .array(settings.underlyings.map(JSONValue.string)),
-      "venues": .array(settings.venues.map(JSONValue.string)),
-    ]
+    let document = Summary(socket: settings.socket, underlyings: settings.underlyings, venues: settings.venues)
     let text: String =
       "valid: \(settings.underlyings.joined(separator: ", ")) from \(settings.venues.joined(separator: ", ")) "
       + "to \(settings.socket)"

@@ -1,5 +1,6 @@
 // What `novation oracle feed --once` prints: each venue's figures beside the result.
 
+import APIModel
 import Feeder
 import Platform
 import Primitives
@@ -7,7 +8,7 @@ import Primitives
 struct FeedReportView {
   let reports: [UnderlyingReport]
 
-  var document: JSONValue { ["underlyings": .array(reports.map(Self.document))] }
+  var document: some Encodable { ["underlyings": reports.map(Self.document)] }
 
   /// The sources, the expiries, and why each dropped source was dropped.
   var text: String {
@@ -21,37 +22,63 @@ struct FeedReportView {
 
   // MARK: JSON
 
-  private static func document(_ report: UnderlyingReport) -> JSONValue {
-    [
-      "name": .string(report.symbol), "index": number(report.index, places: 2),
-      "chainExpiries": .integer(Int64(report.chainExpiries)), "sources": .array(report.sources.map(document)),
-      "expiries": .array(report.expiries.map(document)),
-    ]
+  private struct Underlying: Encodable {
+    let name: String
+    @Nullable var index: String?
+    let chainExpiries: Int
+    let sources: [Source]
+    let expiries: [Expiry]
   }
 
-  private static func document(_ source: SourceReport) -> JSONValue {
-    [
-      "name": .string(source.name), "price": number(source.price, places: 2),
-      "deviation": number(source.deviation, places: 6), "standby": .bool(source.isOnStandby),
-      "dropped": source.problem.map { ["reason": .string($0.reason), "detail": .string($0.detail)] } ?? .null,
-    ]
-  }
-
-  private static func document(_ expiry: ExpiryReport) -> JSONValue {
-    let venues = expiry.venues.map { venue -> JSONValue in
-      [
-        "name": .string(venue.name), "listed": .bool(venue.isListed),
-        "forward": number(venue.figures.forward, places: 2), "volatility": number(venue.figures.volatility, places: 4),
-      ]
+  private struct Source: Encodable {
+    struct Dropped: Codable {
+      let reason: String
+      let detail: String
     }
-    return [
-      "expiry": .string(ISO8601.format(expiry.expiry)), "forward": number(expiry.result?.forward, places: 2),
-      "volatility": number(expiry.result?.volatility, places: 4), "venues": .array(venues),
-    ]
+
+    let name: String
+    @Nullable var price: String?
+    @Nullable var deviation: String?
+    let standby: Bool
+    @Nullable var dropped: Dropped?
   }
 
-  private static func number(_ value: Double?, places: Int) -> JSONValue {
-    value.map { .string(decimal($0, places: places)) } ?? .null
+  private struct Expiry: Encodable {
+    struct Venue: Encodable {
+      let name: String
+      let listed: Bool
+      let forward: String
+      let volatility: String
+    }
+
+    let expiry: String
+    @Nullable var forward: String?
+    @Nullable var volatility: String?
+    let venues: [Venue]
+  }
+
+  private static func document(_ report: UnderlyingReport) -> Underlying {
+    Underlying(
+      name: report.symbol, index: report.index.map { decimal($0, places: 2) }, chainExpiries: report.chainExpiries,
+      sources: report.sources.map(document), expiries: report.expiries.map(document))
+  }
+
+  private static func document(_ source: SourceReport) -> Source {
+    Source(
+      name: source.name, price: source.price.map { decimal($0, places: 2) },
+      deviation: source.deviation.map { decimal($0, places: 6) }, standby: source.isOnStandby,
+      dropped: source.problem.map { Source.Dropped(reason: $0.reason, detail: $0.detail) })
+  }
+
+  private static func document(_ expiry: ExpiryReport) -> Expiry {
+    let venues = expiry.venues.map {
+      Expiry.Venue(
+        name: $0.name, listed: $0.isListed, forward: decimal($0.figures.forward, places: 2),
+        volatility: decimal($0.figures.volatility, places: 4))
+    }
+    return Expiry(
+      expiry: ISO8601.format(expiry.expiry), forward: expiry.result.map { decimal($0.forward, places: 2) },
+      volatility: expiry.result.map { decimal($0.volatility, places: 4) }, venues: venues)
   }
 
   // MARK: Tables

@@ -29,7 +29,7 @@ struct GenesisInstall: ParsableCommand {
     }
     let path = try genesis.install(home: home)
     Terminal.output.line(
-      json.json ? JSONText.render(["chainId": .string(genesis.id), "path": .string(path)] as JSONValue) : genesis.id)
+      json.json ? JSONText.render(["chainId": genesis.id, "path": path]) : genesis.id)
   }
 }
 

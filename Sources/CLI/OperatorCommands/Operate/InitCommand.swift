@@ -1,5 +1,6 @@
 // `novation init`: a node's key and configuration, ready to edit.
 
+import APIModel
 import ArgumentParser
 import CommandKit
 import Feeder
@@ -9,6 +10,18 @@ import Primitives
 import Sodium
 
 struct InitCommand: ParsableCommand {
+  /// What `--json` prints.
+  private struct Report: Encodable {
+    let home: String
+    let configuration: String
+    let identity: String
+    @Nullable var passwordFile: String?
+    let publicKey: String
+    let encrypted: Bool
+    @Nullable var joiningLine: String?
+    @Nullable var chainId: String?
+  }
+
   static let configuration = CommandConfiguration(
     commandName: "init", abstract: "Create a node's identity key, configuration and empty ledger.",
     discussion: """
@@ -142,12 +155,9 @@ struct InitCommand: ParsableCommand {
     let label = self.home == nil ? instance : home.split(separator: "/").last.map(String.init)
     let line = role == .validator ? joining.line(of: key, label: label, listen: listen)?.description : nil
     if json.json {
-      let document: JSONValue = [
-        "home": .string(home), "configuration": .string(configuration), "identity": .string(identity),
-        "passwordFile": password.map { .string($0) } ?? .null, "publicKey": .string(key.hex),
-        "encrypted": .bool(!unencrypted), "joiningLine": line.map { .string($0) } ?? .null,
-        "chainId": chain.map { .string($0) } ?? .null,
-      ]
+      let document = Report(
+        home: home, configuration: configuration, identity: identity, passwordFile: password, publicKey: key.hex,
+        encrypted: !unencrypted, joiningLine: line, chainId: chain)
       Terminal.output.line(JSONText.render(document))
       return
     }

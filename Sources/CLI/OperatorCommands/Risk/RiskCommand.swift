@@ -1,5 +1,6 @@
 // `novation risk stress` and `novation risk backtest`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -8,6 +9,7 @@ import DevTools
 import OptionChains
 import Platform
 import Primitives
+import Server
 import Stress
 
 struct RiskCommand: AsyncParsableCommand {
@@ -51,34 +53,27 @@ struct StressCommand: AsyncParsableCommand {
 
   func run() async throws {
     try query.socket.requireSocket()
-    var question: [String: JSONValue] = ["top": .integer(Int64(top))]
     var notes: [String] = []
     defer { for note in notes { Terminal.warn(printable(note)) } }
+    var chosen: [StressRequest.Move]?
     if let moves {
-      let genesis = try await query.socket.api.read(RequestPath("genesis"), timeout: query.timeout.timeout.duration)
-      let symbols = (genesis["underlyings"]?.array ?? []).compactMap(\.string)
-      let read = try StressMove.read(moves, symbols: symbols) { notes.append($0) }
-      question["moves"] = .array(read.map { Self.document($0, symbols) })
+      let symbols = try await query.socket.api.read(
+        GenesisDocument.self, at: RequestPath("genesis"), timeout: query.timeout.timeout.duration
+      ).underlyings
+      chosen = try StressMove.read(moves, symbols: symbols) { notes.append($0) }.map { Self.document($0, symbols) }
     }
-    var answer = try await Progress.awaitingNode("stress") {
-      try await query.ask(RequestPath("risk", "stress"), .object(question))
+    let question = StressRequest(moves: chosen, top: top)
+    let answer = try await Progress.awaitingNode("stress") {
+      try await query.ask(StressDocument.self, at: RequestPath("risk", "stress"), question)
     }
-    if !notes.isEmpty, case .object(var members) = answer {
-      members["notes"] = .array(notes.map(JSONValue.string))
-      answer = .object(members)
-    }
-    query.print(answer) { StressView.render($0, top: top, $1) }
+    query.print(answer, json: { notes.isEmpty ? $0 : $0.merging(["notes": notes]) }) { StressView.render($0, top: top, $1) }
   }
 
-  private static func document(_ move: StressMove, _ symbols: [String]) -> JSONValue {
-    let changes = move.changes.map { change -> JSONValue in
-      [
-        "underlying": .string(symbols[Int(change.underlying)]), "spot": .string(Decimal.format(change.spot, scale: 6)),
-        "volatility": .string(Decimal.format(change.volatility, scale: 6)),
-        "days": .string(Decimal.format(change.time / (Duration64.day / Duration64.second), scale: 9)),
-      ]
+  private static func document(_ move: StressMove, _ symbols: [String]) -> StressRequest.Move {
+    let changes = move.changes.map {
+      WhatIfDocument.Move(of: symbols[Int($0.underlying)], spotPpm: $0.spot, volatilityPpm: $0.volatility, time: $0.time)
     }
-    return ["name": .string(move.name), "changes": .array(changes)]
+    return StressRequest.Move(name: move.name, changes: changes)
   }
 }
 

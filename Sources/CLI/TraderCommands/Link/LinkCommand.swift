@@ -1,5 +1,6 @@
 // `novation link`: the command group, and the commands that only read.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -28,7 +29,7 @@ struct LinkCommand: AsyncParsableCommand {
       commandName: "list", abstract: "List this network's links.")
     @OptionGroup var query: QueryOptions
 
-    func run() async throws { query.print(try await query.read(RequestPath("links")), LinkView.list) }
+    func run() async throws { try await query.show(LinksDocument.self, at: RequestPath("links"), LinkView.list) }
   }
 
   struct Show: AsyncParsableCommand {
@@ -41,7 +42,8 @@ struct LinkCommand: AsyncParsableCommand {
     func run() async throws {
       let owner: AccountID? = try account.map { try KeyLocator(socket: query.socket.socket).account($0) }
       let id: Digest = try await link.resolve(at: query.socket.api, timeout: query.timeout.timeout.duration)
-      query.print(try await query.read(RequestPath("links", id.hex).with("account", owner?.hex)), LinkView.link)
+      let path = RequestPath("links", id.hex).with("account", owner?.hex)
+      try await query.show(LinkDocument.self, at: path, LinkView.link)
     }
   }
 

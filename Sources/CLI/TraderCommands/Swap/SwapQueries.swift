@@ -23,8 +23,7 @@ struct SwapListCommand: AsyncParsableCommand {
     let owner: AccountID = try KeyLocator(socket: socket.socket).account(payer)
     let locks: [SwapLock] = try await socket.api.swapLocks(of: owner, timeout: timeout.timeout.duration)
     if json.json {
-      return Terminal.output.line(
-        JSONText.render(JSONValue.object(["locks": .array(locks.map { .object($0.document) })])))
+      return Terminal.output.line(JSONText.render(["locks": locks.map { LockDocument($0) }]))
     }
     if locks.isEmpty { return Terminal.output.line("no open locks") }
     for (place, lock) in locks.enumerated() {
@@ -67,8 +66,7 @@ struct SwapCheckCommand: AsyncParsableCommand {
     try markUsed(terms)
     let time: String = ISO8601.format(refund * Duration64.second)
     if json.json {
-      return Terminal.output.line(
-        JSONText.render(JSONValue.object(lock.document.merging(["coinRefundAt": .string(time)]) { $1 })))
+      return Terminal.output.line(JSONText.render(LockDocument(lock, coinRefundAt: time)))
     }
     var facts: Facts = lock.facts
     facts.add("coin refund", "\(time) at the latest")
@@ -103,16 +101,28 @@ extension NodeAPI {
   }
 }
 
+/// A lock as `--json` prints it.
+private struct LockDocument: Encodable {
+  let hash: String
+  let payer: String
+  let recipient: String
+  let amount: String
+  let earliestRefund: String
+  /// Only from `swap check`.
+  let coinRefundAt: String?
+
+  init(_ lock: SwapLock, coinRefundAt: String? = nil) {
+    hash = lock.hash.hex
+    payer = lock.payer.hex
+    recipient = lock.recipient.hex
+    amount = Decimal.format(lock.amount, scale: Decimal.moneyScale)
+    earliestRefund = ISO8601.format(lock.earliestRefund)
+    self.coinRefundAt = coinRefundAt
+  }
+}
+
 extension SwapLock {
   var dollars: String { HumanText.decimal(Decimal.format(amount, scale: Decimal.moneyScale)) }
-
-  fileprivate var document: [String: JSONValue] {
-    [
-      "hash": .string(hash.hex), "payer": .string(payer.hex), "recipient": .string(recipient.hex),
-      "amount": .string(Decimal.format(amount, scale: Decimal.moneyScale)),
-      "earliestRefund": .string(ISO8601.format(earliestRefund)),
-    ]
-  }
 
   fileprivate var facts: Facts {
     var facts: Facts = Facts()

@@ -7,6 +7,16 @@ import Platform
 import Primitives
 
 struct SwapScriptCommand: ParsableCommand {
+  /// What `--json` prints.
+  private struct Document: Encodable {
+    let address: String
+    let script: String
+    let hash: String
+    let claimAddress: String
+    let refundAddress: String
+    let refundTime: Int64
+  }
+
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "script", abstract: "Print the script and address that lock coins to a hash.",
     discussion: "It needs no node. Both parties run it with the same values, and must get the same address.")
@@ -28,11 +38,9 @@ struct SwapScriptCommand: ParsableCommand {
     }
     if !locked { try requireTimeLeft(until: seconds * Duration64.second) }
     if json.json {
-      let document: JSONValue = [
-        "address": .string(lock.address.description), "script": .string(Hex.encode(lock.script)),
-        "hash": .string(hash.value.hex), "claimAddress": .string(claim.value.description),
-        "refundAddress": .string(refund.value.description), "refundTime": .integer(seconds),
-      ]
+      let document = Document(
+        address: lock.address.description, script: Hex.encode(lock.script), hash: hash.value.hex,
+        claimAddress: claim.value.description, refundAddress: refund.value.description, refundTime: seconds)
       return Terminal.output.line(JSONText.render(document))
     }
     var facts: Facts = Facts()

@@ -1,17 +1,11 @@
-// The result of a stress test, and its JSON form.
+// The question and the result of a stress test, and their JSON forms.
 
-import APIModel
+package import APIModel
 import Clearing
 import Primitives
 import Stress
 
 struct StressReport: Sendable {
-  struct Stale: Encodable, Sendable {
-    var underlying: String
-    /// Nil if a price is missing.
-    var ageMilliseconds: Int64?
-  }
-
   /// What the replica's loop copies.
   struct Input: Sendable {
     let house: HouseSnapshot
@@ -23,14 +17,51 @@ struct StressReport: Sendable {
     }
   }
 
+  var point: ReadPoint
+  var rules: ProtocolRules
+  var gaps: [StressDocument.Gap]
+  var accounts: Int
+  var positions: Int
+  var stale: [StressDocument.Stale]
+  var outcomes: [StressOutcome]
+}
+
+/// The body of `POST /v1/risk/stress`.
+package struct StressRequest: Codable {
+  package struct Move: Codable {
+    let name: String
+    let changes: [WhatIfDocument.Move]
+
+    package init(name: String, changes: [WhatIfDocument.Move]) {
+      self.name = name
+      self.changes = changes
+    }
+  }
+
+  let moves: [Move]?
+  let top: Int?
+
+  package init(moves: [Move]?, top: Int?) {
+    self.moves = moves
+    self.top = top
+  }
+}
+
+package struct StressDocument: Codable {
+  package struct Stale: Codable, Sendable {
+    package var underlying: String
+    /// Nil if a price is missing.
+    package var ageMilliseconds: Int64?
+  }
+
   /// GAP-1: the debts that a move of a third would leave in one underlying.
-  struct Gap: Encodable, Sendable {
-    let underlying: String
-    let fall: String
-    let rise: String
-    let exposure: String
-    let allowance: String
-    let beyond: Bool
+  package struct Gap: Codable, Sendable {
+    package let underlying: String
+    package let fall: String
+    package let rise: String
+    package let exposure: String
+    package let allowance: String
+    package let beyond: Bool
 
     init(_ view: GapView, of symbol: String) {
       let worst = max(view.fall, view.rise)
@@ -39,47 +70,37 @@ struct StressReport: Sendable {
     }
   }
 
-  var point: ReadPoint
-  var rules: ProtocolRules
-  var gaps: [Gap]
-  var accounts: Int
-  var positions: Int
-  var stale: [Stale]
-  var outcomes: [StressOutcome]
-}
-
-struct StressDocument: Encodable {
-  private struct Owner: Encodable {
-    var owner: String
-    var book: Int?
-    var uncovered: String
-    var accounts: Int
+  package struct Owner: Codable {
+    package var owner: String
+    package var book: Int?
+    package var uncovered: String
+    package var accounts: Int
   }
 
-  private struct Layer: Encodable {
-    var layer: String
-    var available: String?
-    var used: String
+  package struct Layer: Codable {
+    package var layer: String
+    package var available: String?
+    package var used: String
   }
 
-  private struct Move: Encodable {
-    var name: String
-    var uncovered: String
-    var accounts: Int
-    var reaches: String?
-    var owners: [Owner]
-    var waterfall: [Layer]
+  package struct Move: Codable {
+    package var name: String
+    package var uncovered: String
+    package var accounts: Int
+    package var reaches: String?
+    package var owners: [Owner]
+    package var waterfall: [Layer]
   }
 
-  private let height: UInt64
-  private let stateRoot: String
-  private let consistency: String
-  private let accounts: Int
-  private let positions: Int
-  private let stalePrices: [StressReport.Stale]
-  private let moves: [Move]
-  private let protocolVersion: UInt32
-  private let gaps: [StressReport.Gap]
+  package let height: UInt64
+  package let stateRoot: String
+  package let consistency: String
+  package let accounts: Int
+  package let positions: Int
+  package let stalePrices: [Stale]
+  package let moves: [Move]
+  package let protocolVersion: UInt32
+  package let gaps: [Gap]
 
   init(_ report: StressReport) {
     (height, stateRoot, consistency) = (report.point.height, report.point.stateRoot, report.point.consistency)

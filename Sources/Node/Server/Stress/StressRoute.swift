@@ -15,16 +15,6 @@ import Synchronization
 
 /// Runs one test at a time. Each listener has its own, so the dashboard's visitors cannot hold up an operator.
 final class StressRoute: Sendable {
-  private struct Question: Decodable {
-    struct Move: Decodable {
-      var name: String
-      var changes: [WhatIfDocument.Move]
-    }
-
-    var moves: [Move]?
-    var top: Int?
-  }
-
   /// Each holds a copy of all positions.
   private static let pendingMax: Int = 2
   private static let hint: String = "See StressRequest in docs/openapi.yaml."
@@ -73,7 +63,7 @@ final class StressRoute: Sendable {
   }
 
   private func read(_ body: [UInt8]) throws -> (moves: [StressMove], top: Int) {
-    let question: Question
+    let question: StressRequest
     do {
       question = try JSONText.read(strictly: body)
     } catch {
@@ -104,13 +94,13 @@ final class StressRoute: Sendable {
     return await withCheckedContinuation { caller in
       queue.async { [terms] in
         let test = StressTest(house)
-        let stale: [StressReport.Stale] = test.stalePrices(at: now).map { underlying, age in
-          StressReport.Stale(
+        let stale: [StressDocument.Stale] = test.stalePrices(at: now).map { underlying, age in
+          StressDocument.Stale(
             underlying: terms.symbol(of: underlying), ageMilliseconds: age.map { $0 / Duration64.millisecond })
         }
         caller.resume(
           returning: StressReport(
-            point: point, rules: input.rules, gaps: zip(input.gaps, terms).map { StressReport.Gap($0, of: $1.symbol) },
+            point: point, rules: input.rules, gaps: zip(input.gaps, terms).map { StressDocument.Gap($0, of: $1.symbol) },
             accounts: house.accounts.count, positions: house.positionCount, stale: stale,
             outcomes: moves.map { test.outcome(of: $0, top: top) }))
       }

@@ -29,9 +29,9 @@ extension NodeAPI {
 
   /// LINK-12: for the succession of this generation; nil if the node has none. It is not verified here.
   public func committeeProof(_ generation: UInt32, timeout: Duration) async throws(CommandFailure) -> CommitteeProof? {
-    let keys: JSONValue = try await read(RequestPath("keys").with("consistency", "local"), timeout: timeout)
-    let succession: JSONValue? = keys["successions"]?.array?.first { $0["generation"]?.integer == Int64(generation) }
-    guard let text = succession?["committeeProof"]?.string, let bytes = Hex.decode(text) else { return nil }
+    let keys = try await read(KeysDocument.self, at: RequestPath("keys").with("consistency", "local"), timeout: timeout)
+    let succession = keys.successions.first { $0.generation == generation }
+    guard let text = succession?.committeeProof, let bytes = Hex.decode(text) else { return nil }
     return try? WireReader.decode(CommitteeProof.self, from: bytes)
   }
 

@@ -74,12 +74,9 @@ struct Signer: Duty {
   /// SERVICE-3
   private mutating func reportAnchor(_ view: AnchorView, in session: ShardSession) async throws {
     guard Clock.monotonic >= nextAnchorReport else { return }
-    let version = try await session.anchor.reader.document(RequestPath("status"))["protocolVersion"]?.integer ?? 0
-    let bonds =
-      try await session.anchor.reader.document(RequestPath("shards", view.record.id.hex))["bonds"]?.array ?? []
-    let anchor = DutyDocument.Anchor(
-      protocolVersion: min(ProtocolVersion(clamping: version), newestProtocolVersion),
-      bonded: bonds.compactMap { $0["key"]?.string })
+    let version = try await session.anchor.reader.status().protocolVersion
+    let bonds = try await session.anchor.reader.bonds(of: view.record.id)
+    let anchor = DutyDocument.Anchor(protocolVersion: min(version, newestProtocolVersion), bonded: bonds.map(\.key))
     session.reporter.update { $0.anchor = anchor }
     nextAnchorReport = Clock.monotonic + Duration64.second / 2
   }

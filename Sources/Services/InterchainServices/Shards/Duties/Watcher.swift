@@ -1,5 +1,6 @@
 // Anybody's part: replays every checkpoint, challenges an invalid one (SHARD-8), and submits the owners' claims.
 
+import APIModel
 import Client
 import Logging
 import Platform
@@ -70,9 +71,7 @@ struct Watcher: Duty {
 
   /// A shard that is ahead of its anchor's version escapes judgement. If it is not ahead, this program is merely old.
   private func requireAnchor(below version: ProtocolVersion, in session: ShardSession) async throws {
-    let newest: Int64? = try await session.anchor.reader.document(RequestPath("status"))["newestProtocolVersion"]?
-      .integer
-    guard let newest, newest < version else {
+    guard try await session.anchor.reader.status().newestProtocolVersion < version else {
       throw CommandFailure(.failed, "the shard runs protocol version \(version)", hint: "upgrade this program")
     }
   }

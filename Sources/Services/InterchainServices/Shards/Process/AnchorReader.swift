@@ -106,7 +106,17 @@ final class AnchorReader: Sendable {
     try await api.certifiedRecords(names, atLeast: heightMin.load(ordering: .relaxed), timeout: timeout)
   }
 
-  func document(_ path: RequestPath) async throws -> JSONValue { try await api.read(path, timeout: timeout) }
+  func status() async throws -> StatusDocument {
+    try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
+  }
+
+  func validators() async throws -> [ValidatorsDocument.Validator] {
+    try await api.read(ValidatorsDocument.self, at: RequestPath("validators"), timeout: timeout).validators
+  }
+
+  func bonds(of shard: Digest) async throws -> [ShardDocument.Bond] {
+    try await api.read(ShardDocument.self, at: RequestPath("shards", shard.hex), timeout: timeout).bonds
+  }
 
   private func values(_ names: [RecordName]) async throws -> RecordValues {
     let answer: RecordValues = try await api.records(

@@ -218,7 +218,7 @@ public struct ShardService: Sendable {
     let isExpected: Bool = proposals.contains {
       $0.map { $0.terms.name == shard || $0.terms.chain == Digest(hex: shard) } ?? true
     }
-    guard !isExpected, try await anchor.reader.document(RequestPath("status"))["syncing"] != true else {
+    guard !isExpected, try await !anchor.reader.status().syncing else {
       throw CommandFailure(.failed, "the anchor has not admitted the shard yet")
     }
     throw ServiceRuntime.Exit(
@@ -263,8 +263,8 @@ public struct ShardService: Sendable {
   /// An anchor that has resumed may have other validators, and a former one's attester would idle without a word.
   private func requireMembership() async throws {
     guard case .attester = role else { return }
-    let members = try await anchor.reader.document(RequestPath("validators"))["validators"]?.array ?? []
-    guard members.contains(where: { $0["publicKey"]?.string == anchor.publicKey.hex }) else {
+    let members = try await anchor.reader.validators()
+    guard members.contains(where: { $0.publicKey == anchor.publicKey.hex }) else {
       throw CommandFailure(
         .failed, "this key is not a validator of the anchor", hint: "give a validator's key, or stop this attester")
     }

@@ -1,0 +1,24 @@
+// What-if questions as clients make them.
+
+public import Primitives
+
+extension WhatIfDocument {
+  /// Asks what trades at the mark would do to an account.
+  ///
+  /// - Parameter trades: The quantity of each instrument, by its name. Zeros are left out.
+  public init(account: String, trades: [String: Quantity]) {
+    self.account = account
+    positions = trades.filter { $0.value != 0 }.map {
+      Trade(instrument: $0.key, quantity: Decimal.format($0.value, scale: Decimal.quantityScale))
+    }
+  }
+}
+
+extension WhatIfDocument.Move {
+  public init(of underlying: String, spotPpm: Int64, volatilityPpm: Int64, time: Int64) {
+    self.underlying = underlying
+    spot = Decimal.format(spotPpm, scale: 6)
+    volatility = Decimal.format(volatilityPpm, scale: 6)
+    days = Decimal.format(time / (Duration64.day / Duration64.second), scale: 9)
+  }
+}
