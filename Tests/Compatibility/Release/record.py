@@ -108,7 +108,7 @@ def record_market_answers(net: Recording, receipt: Any, sealed: Any) -> None:
         ]
         queries = [
             *[["query", "account", alice], ["query", "position", alice], ["query", "greeks", alice]],
-            *[["query", "instrument", EXPIRING], ["query", "trade", FUTURE], ["query", "oracle"]],
+            *[["query", "instrument", EXPIRING], ["query", "oracle"]],
             *[["query", "liquidations"], ["query", "withdrawal"], ["order", "list", alice], ["combo", "list"]],
             *[["validator", "list"], ["validator", "status"], ["query", "parameters"], ["query", "keys"]],
             *[["query", "sealing"], ["query", "reliability", "ETH"], ["query", "margin", alice], ["risk", "stress"]],

@@ -293,8 +293,10 @@ class Upgrade:
         signing = ["--key", self.key("alice").path, "--socket", node.socket]
         self.old.run("transfer", "--to", self.key("bob").public.hex(), "--amount", 1, "--proven", *signing)
         withdrawal = self.old.ask("withdraw", "--amount", 10, "--destination", "a test", *signing)["withdrawals"][0]
-        for query in [["position", alice], ["book", future], ["trade", future], ["oracle"], ["liquidations"]]:
+        for query in [["position", alice], ["oracle"], ["liquidations"]]:
             self.old.run("query", *query, "--socket", node.socket)
+        for command in ["book", "trades"]:
+            self.old.run(command, future, "--socket", node.socket)
         proofs = {
             "an account": ["account", alice, "--proof"],
             "a receipt": ["transaction", receipt["transaction"], "--proof"],

@@ -25,7 +25,8 @@ struct CommandSuggestions {
     "account position": ["query position"], "account margin": ["query margin"], "account pnl": ["pnl"],
     "account statement": ["export statement"], "account history": ["order history", "export statement"],
     "query status": ["status"], "query pnl": ["pnl"], "query chain": ["chain"], "query history": ["order history"],
-    "query fill": ["order history"], "export pnl": ["export statement", "pnl"], "devnet start": ["devnet up"],
+    "query book": ["book"], "query trade": ["trades"], "query validator": ["validator status"], "combo cancel": ["cancel"],
+    "private list": ["query private-book"], "query fill": ["order history"], "export pnl": ["export statement", "pnl"], "devnet start": ["devnet up"],
     "devnet stop": ["devnet down"],
   ]
 
@@ -33,8 +34,10 @@ struct CommandSuggestions {
   private static let viewing: Set<String> = ["list", "ls", "show", "get", "info", "view", "status", "query"]
   /// Words that ask for an action which no command is named after, and so are nobody's name.
   private static let acting: Set<String> = ["delete", "delist", "edit", "update", "close", "stop", "pause", "modify"]
-  /// The commands whose `query` counterpart takes a name or an ID.
-  private static let queried: [String] = ["account", "order", "instrument", "validator"]
+  /// For each noun, the command that shows one of them by its name or ID.
+  private static let lookups: [String: String] = [
+    "account": "query account", "order": "query order", "instrument": "query instrument", "validator": "validator status",
+  ]
   /// The nouns whose `query` counterpart is spelled otherwise.
   private static let queryNames: [String: String] = ["withdraw": "withdrawal", "liquidation": "liquidations"]
 
@@ -67,8 +70,8 @@ struct CommandSuggestions {
     if !isAction, let slip = TypedName.closest(to: word, in: siblings + siblings.map { $0 + "s" }) {
       return [(path + [slip]).joined(separator: " ")]
     }
-    let mayBeName = named.isEmpty && !isAction
-    return mayBeName && path.count == 1 && Self.queried.contains(path[0]) ? ["query \(path[0]) \(printable(word))"] : []
+    guard named.isEmpty, !isAction, path.count == 1, let lookup = Self.lookups[path[0]] else { return [] }
+    return ["\(lookup) \(printable(word))"]
   }
 
   /// The commands that do what the word says to the noun at the start of `path`.

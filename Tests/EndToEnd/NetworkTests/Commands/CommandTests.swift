@@ -71,7 +71,7 @@ extension NetworkTests {
         return all.count { $0["health"].text == "good" && $0["roundTripMilliseconds"] != .null } == 3
       }
       #expect(haveAnswered, devnet.logs())
-      let result = devnet.ask(["query", "validator"], node: 1)
+      let result = devnet.ask(["validator", "status"], node: 1)
       expectKeys(
         result.json, ["validators", "epoch", "view", "quorum", "fastQuorum", "faulty", "slow", "keys", "window"],
         result.summary)
@@ -88,7 +88,7 @@ extension NetworkTests {
         let one = devnet.ask(["validator", "status", choice], node: 1)
         #expect(one.json["validators"].list.map { $0["index"].integer } == [index], one.summary)
       }
-      let stranger = devnet.ask(["query", "validator", "nobody"])
+      let stranger = devnet.ask(["validator", "status", "nobody"])
       #expect(stranger.code == 1 && stranger.error.contains(name), stranger.summary)
       let shown = devnet.run(["validator", "list", "--socket", devnet.socket(0)])
       #expect(shown.code == 0 && shown.output.contains(all[3]["publicKey"].text), shown.summary)
@@ -297,10 +297,12 @@ extension NetworkTests {
       let short = devnet.ask(["query", "position", "alice", future.name])
       #expect(short.json["positions"][0]["quantity"].decimal == Decimal(string: "-0.04"), short.summary)
 
-      let book = devnet.ask(["query", "book", future.name, "--depth", "3"], node: 1)
+      // `book` and `trades` show a node's own state, which a linearizable read brings up to date.
+      for node in [1, 2] { #expect(devnet.ask(["query", "oracle"], node: node).code == 0) }
+      let book = devnet.ask(["book", future.name, "--depth", "3"], node: 1)
       #expect(book.json["asks"][0]["price"].decimal == Decimal(future.mark), book.summary)
       #expect(book.json["asks"][0]["quantity"].decimal == Decimal(string: "0.06"), book.summary)
-      let trade = devnet.ask(["query", "trade", future.name], node: 2)
+      let trade = devnet.ask(["trades", future.name], node: 2)
       let latest = trade.json["trades"].list.max { $0["height"].integer < $1["height"].integer } ?? .null
       #expect(latest["price"].decimal == Decimal(future.mark) && latest["takerSide"].text == "buy", trade.summary)
       let order = devnet.ask(["query", "order", alicesOrder], node: 2)
@@ -336,9 +338,9 @@ extension NetworkTests {
       let order = devnet.place("buy", future.name, "0.001", at: future.low, by: "maker1")
       #expect(order.code == 0, order.summary)
       for read in [
-        ["query", "account", "alice"], ["query", "position", "alice"], ["query", "book", future.name],
-        ["query", "instrument"], ["query", "trade", future.name], ["query", "instrument", future.name],
-        ["query", "validator"], ["query", "oracle"], ["query", "block", "latest"], ["query", "certificate", "latest"],
+        ["query", "account", "alice"], ["query", "position", "alice"],
+        ["query", "instrument"], ["query", "ticker", future.name], ["query", "instrument", future.name],
+        ["query", "oracle"], ["query", "block", "latest"], ["query", "certificate", "latest"],
         ["query", "order", order.json["orders"][0]["id"].text],
         ["query", "transaction", order.json["transaction"].text], ["query", "margin", "alice"],
         ["query", "liquidations"], ["query", "greeks", future.name], ["query", "listing-rules"],
@@ -372,7 +374,7 @@ extension NetworkTests {
       let oracle = devnet.ask(["query", "oracle"])
       #expect(oracle.json["underlyings"].list.count == 2, oracle.summary)
       #expect(oracle.json["underlyings"][0]["index"].decimal != nil, oracle.summary)
-      let validators = devnet.ask(["query", "validator"])
+      let validators = devnet.ask(["validator", "status"])
       #expect(validators.json["validators"].list.count == 4, validators.summary)
     }
 
@@ -581,7 +583,7 @@ extension NetworkTests {
       #expect(one.json["positions"].list.map { $0["instrument"].text } == [future.name], one.summary)
       let listed = devnet.ask(["order", "list", "maker2", "--proof"])
       #expect(!listed.json["triggers"].list.isEmpty && listed.json["proof"] != .null, listed.summary)
-      for nothing in [["book", future.name], ["trade", future.name], ["oracle"]] {
+      for nothing in [["ticker", future.name], ["oracle"]] {
         let refused = devnet.ask(["query"] + nothing + ["--proof"])
         #expect(refused.code == 1 && refused.error.contains("this resource has no proof"), refused.summary)
       }
@@ -656,7 +658,7 @@ extension NetworkTests {
     /// Names are taken without regard to capitals, and told as the network writes them.
     @Test func namesAreToldAsTheNetworkWritesThem() {
       let name = future.name.lowercased()
-      for command in ["query book", "book", "book --orders"] {
+      for command in ["book", "book --orders"] {
         let book = devnet.ask(command.split(separator: " ").map(String.init) + [name])
         #expect(book.json["instrument"].text == future.name, book.summary)
       }

@@ -238,7 +238,9 @@ extension NetworkTests {
       let found = network.frozen.json("answers/state.json").list.filter { $0["document"].keys != ["error"] }
       try #require(!found.isEmpty)
       for recorded in found {
-        let command = recorded["command"].list.map(\.text)
+        var command = recorded["command"].list.map(\.text)
+        // The releases up to 0.6.0 had a second spelling of `trades`.
+        if command.starts(with: ["query", "trade"]) { command = ["trades", command[2]] }
         if command.isEmpty {
           let answer = api.get(recorded["path"].text)
           #expect(answer.status == 200, "\(recorded["path"].text): \(answer.summary)")

@@ -102,7 +102,7 @@ extension NetworkTests {
       var page = try ask("trades", future.name, "--limit", "2")
       var paged = page["trades"].list
       while page["next"] != .null, paged.count <= all.count {
-        page = try ask("query", "trade", future.name, "--limit", "2", "--cursor", page["next"].text)
+        page = try ask("trades", future.name, "--limit", "2", "--cursor", page["next"].text)
         paged += page["trades"].list
       }
       #expect(paged == all)

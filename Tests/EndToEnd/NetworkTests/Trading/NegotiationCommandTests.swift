@@ -55,7 +55,7 @@ extension NetworkTests {
       let again = take([dear], ["--quantity", "0.1"])
       #expect(again.code == 1 && again.error.contains("nonce"), again.summary)
       #expect(again.error.lowercased().contains("ask the maker for a new quote"), again.summary)
-      let trades = devnet.ask(["query", "trade", future.name], node: 2)
+      let trades = devnet.ask(["trades", future.name])
       #expect(trades.json["trades"].list.contains { $0["price"].decimal == Decimal(future.mark + 20) }, trades.summary)
     }
 

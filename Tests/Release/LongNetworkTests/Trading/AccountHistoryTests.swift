@@ -164,7 +164,7 @@ extension NetworkTests {
       #expect(receipt["fills"].list.map { $0["side"].text } == ["buy", "sell"])
       let height = receipt["height"].integer
       for (leg, fill) in zip(legs, receipt["fills"].list) {
-        let trade = try ask(["query", "trade", leg], node: 2)["trades"][0]
+        let trade = try ask(["trades", leg])["trades"][0]
         #expect(trade["combo"].text == combo && trade["price"] == fill["price"] && trade["sequence"] == fill["trade"])
       }
       let stream = try #require(Socket(unix: devnet.socket(1)))
