@@ -70,10 +70,11 @@ public struct NodeAPI: Sendable {
   }
 
   /// What the node makes of a feeder's lines.
-  public func publish(_ lines: [[UInt8]], timeout: Duration) async throws(CommandFailure) -> JSONValue {
+  public func publish(_ lines: [[UInt8]], timeout: Duration) async throws(CommandFailure) -> FeedDocument {
     let path = RequestPath("oracle", "lines").description
     let body = Array(lines.joined(separator: [0x0a]))
-    return try await document(.post(path, contentType: "application/x-ndjson", body: body), timeout)
+    let request = HTTPRequest.post(path, contentType: "application/x-ndjson", body: body)
+    return try NodeAnswer<FeedDocument>(await self.body(request, timeout)).document
   }
 
   private func document(_ request: HTTPRequest, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {

@@ -65,7 +65,9 @@ public struct ServiceCheck: Sendable {
 
   public var document: some Encodable {
     let checks = findings.map { finding in
-      let problem = finding.problem.map { Document.Problem(kind: $0.kind.rawValue, reason: $0.reason, detail: $0.detail) }
+      let problem = finding.problem.map {
+        Document.Problem(kind: $0.kind.rawValue, reason: $0.reason, detail: $0.detail)
+      }
       return Document.Check(subject: finding.subject, problem: problem)
     }
     return Document(ready: failure == nil, checks: checks)

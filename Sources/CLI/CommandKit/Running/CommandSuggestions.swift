@@ -25,8 +25,10 @@ struct CommandSuggestions {
     "account position": ["query position"], "account margin": ["query margin"], "account pnl": ["pnl"],
     "account statement": ["export statement"], "account history": ["order history", "export statement"],
     "query status": ["status"], "query pnl": ["pnl"], "query chain": ["chain"], "query history": ["order history"],
-    "query book": ["book"], "query trade": ["trades"], "query validator": ["validator status"], "combo cancel": ["cancel"],
-    "private list": ["query private-book"], "query fill": ["order history"], "export pnl": ["export statement", "pnl"], "devnet start": ["devnet up"],
+    "query book": ["book"], "query trade": ["trades"], "query validator": ["validator status"],
+    "combo cancel": ["cancel"],
+    "private list": ["query private-book"], "query fill": ["order history"], "export pnl": ["export statement", "pnl"],
+    "devnet start": ["devnet up"],
     "devnet stop": ["devnet down"],
   ]
 
@@ -36,7 +38,8 @@ struct CommandSuggestions {
   private static let acting: Set<String> = ["delete", "delist", "edit", "update", "close", "stop", "pause", "modify"]
   /// For each noun, the command that shows one of them by its name or ID.
   private static let lookups: [String: String] = [
-    "account": "query account", "order": "query order", "instrument": "query instrument", "validator": "validator status",
+    "account": "query account", "order": "query order", "instrument": "query instrument",
+    "validator": "validator status",
   ]
   /// The nouns whose `query` counterpart is spelled otherwise.
   private static let queryNames: [String: String] = ["withdraw": "withdrawal", "liquidation": "liquidations"]

@@ -1,5 +1,6 @@
 // `novation oracle`: how real prices come in. `publish` takes them from a feeder of the operator's own.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -49,7 +50,7 @@ struct OracleCommand: AsyncParsableCommand {
         let answer = try await socket.api.publish(lines.map(\.bytes), timeout: timeout.timeout.duration)
         tally.add(answer)
         guard !quiet else { continue }
-        report(answer["refused"]?.array ?? [], of: lines)
+        report(answer.refused, of: lines)
         for line in lines where unusedKeys.count < 100 {
           for key in ObservationLine.unusedKeys(in: line.bytes) where unusedKeys.insert(key).inserted {
             Terminal.warn("the key \"\(printable(String(key.prefix(40))))\" is not used, first in line \(line.number)")
@@ -67,32 +68,33 @@ struct OracleCommand: AsyncParsableCommand {
       }
     }
 
-    private func report(_ refused: [JSONValue], of lines: [LineInput.Line]) {
+    private func report(_ refused: [FeedDocument.Refused], of lines: [LineInput.Line]) {
       for refusal in refused {
-        let place = Int(max(0, refusal["line"]?.integer ?? 0)) - 1
+        let place = max(0, refusal.line) - 1
         let number = lines.indices.contains(place) ? lines[place].number : 0
         Terminal.error.line(
-          "line \(number): \(printable(refusal.text("reason"))): \(printable(refusal.text("message")))")
+          "line \(number): \(printable(refusal.reason)): \(printable(refusal.message))")
       }
     }
   }
 
   /// What became of all lines.
   private struct Tally {
+    struct Document: Encodable {
+      let accepted: Int64
+      let refused: Int64
+      let reasons: [String: Int64]
+    }
+
     var accepted: Int64 = 0
     var refused: [String: Int64] = [:]
 
-    mutating func add(_ answer: JSONValue) {
-      accepted = accepted.saturatingAdding(answer["accepted"]?.integer ?? 0)
-      for refusal in answer["refused"]?.array ?? [] { refused[refusal.text("reason"), default: 0] += 1 }
+    mutating func add(_ answer: FeedDocument) {
+      accepted = accepted.saturatingAdding(Int64(answer.accepted))
+      for refusal in answer.refused { refused[refusal.reason, default: 0] += 1 }
     }
 
-    var document: JSONValue {
-      [
-        "accepted": .integer(accepted), "refused": .integer(refused.values.reduce(0, +)),
-        "reasons": .object(refused.mapValues { .integer($0) }),
-      ]
-    }
+    var document: Document { Document(accepted: accepted, refused: refused.values.reduce(0, +), reasons: refused) }
 
     var text: String {
       let reasons = refused.sorted { $0.key < $1.key }.map { "\($0.value) \(printable($0.key))" }

@@ -4,7 +4,6 @@ import ArgumentParser
 import Client
 import CommandKit
 import Platform
-import Server
 
 struct TuneCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -26,10 +25,9 @@ struct TuneCommand: AsyncParsableCommand {
 
     func run() async throws {
       try socket.requireSocket()
-      let answer = try await socket.api.answer(
-        TuningDocument.self, at: RequestPath("tuning"), timeout: timeout.timeout.duration)
-      if json.json { return Terminal.output.line(JSONText.render(answer.json)) }
-      Terminal.output.show(TuningView(report: answer.document).render(Terminal.output.style))
+      let report: JSONValue = try await socket.api.read(RequestPath("tuning"), timeout: timeout.timeout.duration)
+      if json.json { return Terminal.output.line(JSONText.render(report)) }
+      Terminal.output.show(TuningView(report: report).render(Terminal.output.style))
     }
   }
 }

@@ -66,12 +66,15 @@ struct StressCommand: AsyncParsableCommand {
     let answer = try await Progress.awaitingNode("stress") {
       try await query.ask(StressDocument.self, at: RequestPath("risk", "stress"), question)
     }
-    query.print(answer, json: { notes.isEmpty ? $0 : $0.merging(["notes": notes]) }) { StressView.render($0, top: top, $1) }
+    query.print(answer, json: { notes.isEmpty ? $0 : $0.merging(["notes": notes]) }) {
+      StressView.render($0, top: top, $1)
+    }
   }
 
   private static func document(_ move: StressMove, _ symbols: [String]) -> StressRequest.Move {
     let changes = move.changes.map {
-      WhatIfDocument.Move(of: symbols[Int($0.underlying)], spotPpm: $0.spot, volatilityPpm: $0.volatility, time: $0.time)
+      WhatIfDocument.Move(
+        of: symbols[Int($0.underlying)], spotPpm: $0.spot, volatilityPpm: $0.volatility, time: $0.time)
     }
     return StressRequest.Move(name: move.name, changes: changes)
   }

@@ -1,5 +1,6 @@
 // How the link commands name a link and a network, and how they sign and report.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -60,11 +61,11 @@ struct NetworkIdentity: TypedArgument, Equatable, CustomStringConvertible {
   }
 
   init(of api: NodeAPI, timeout: Duration) async throws(CommandFailure) {
-    let status: JSONValue = try await api.read(RequestPath("status"), timeout: timeout)
-    guard let chain: Digest = Digest(hex: status.text("chainId")) else {
+    let status = try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
+    guard let chain: Digest = Digest(hex: status.chainId) else {
       throw NodeAPI.failure(.malformed("/v1/status lacks chainId"))
     }
-    guard let key: PublicKey = PublicKey(hex: status.text("groupKey")) else {
+    guard let key: PublicKey = status.groupKey.flatMap({ PublicKey(hex: $0) }) else {
       throw CommandFailure(.failed, "the network has no group key yet", hint: "try again in a few seconds")
     }
     self.init(chain: chain, groupKey: key)
@@ -116,7 +117,7 @@ struct LinkSigner {
   /// Prints the receipt. A success also gets `members` in JSON and `facts` on the screen. A rejection gets the advice that
   /// `explain` has for its code, in place of the node's general hint.
   func report(
-    _ submission: NodeAPI.Submission, members: [String: JSONValue] = [:], facts: Facts? = nil,
+    _ submission: NodeAPI.Submission, members: (any Encodable)? = nil, facts: Facts? = nil,
     explain: (RejectionCode) async -> String? = { _ in nil }
   ) async throws {
     var result: NodeAPI.Submission = submission

@@ -1,5 +1,6 @@
 // `novation link accept`, `collect` and `concede`.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -61,16 +62,17 @@ extension LinkCommand {
       for position in positions {
         let name: String = InstrumentName.format(position.instrument, underlyings: signer.terms.underlyings)
         // An option is read too, so that one which this network does not list is found now.
-        let listed: JSONValue = try await signer.api.read(RequestPath("instruments", name), timeout: signer.timeout)
+        let listed = try await signer.api.read(
+          InstrumentReadDocument.self, at: RequestPath("instruments", name), timeout: signer.timeout)
         guard position.instrument.kind == .future else { continue }
-        guard let entry: Amount = position.worth(atPrice: listed["instrument"]?["markPrice"]?.string),
+        guard let entry: Amount = position.worth(atPrice: listed.instrument.markPrice),
           let rest: Amount = netCash.subtracting(entry)
         else { throw CommandFailure(.failed, "\(name) has no mark, or the quantity is too large") }
         netCash = rest
       }
       let acceptance: LinkAcceptance = LinkAcceptance(
         link: id, sender: sender, positions: positions, netCashMin: netCash, until: time.saturatingAdding(try span()))
-      try await signer.report(try await signer.submit(.accept(acceptance)), members: ["link": .string(id.hex)]) {
+      try await signer.report(try await signer.submit(.accept(acceptance)), members: ["link": id.hex]) {
         $0 == .notAccepted ? "there is no authorisation to cancel; give --position to make one" : nil
       }
     }
@@ -93,14 +95,13 @@ extension LinkCommand {
       // A node lists only so many parcels, so those of the likely owners are asked for as well.
       for owner in [nil, signer.account, record.local.account] {
         let path: RequestPath = RequestPath("links", id.hex).with("account", owner?.hex)
-        let parcels: [JSONValue] = try await signer.api.read(path, timeout: signer.timeout)["parcels"]?.array ?? []
-        guard let found: JSONValue = parcels.first(where: { $0.text("packet") == String(packet) }),
-          let parcel: AccountID = AccountID(hex: found.text("account"))
+        let parcels = try await signer.api.read(LinkDocument.self, at: path, timeout: signer.timeout).parcels
+        guard let found = parcels.first(where: { $0.packet == packet }), let parcel = AccountID(hex: found.account)
         else { continue }
         return try await signer.report(
           try await signer.submit(.collect(parcel: parcel)),
-          members: ["link": .string(id.hex), "parcel": .string(parcel.hex)]
-        ) { $0 == .notAuthorized ? "the parcel belongs to account \(printable(found.text("owner")))" : nil }
+          members: ["link": id.hex, "parcel": parcel.hex]
+        ) { $0 == .notAuthorized ? "the parcel belongs to account \(printable(found.owner))" : nil }
       }
       throw CommandFailure(
         .failed, "packet \(packet) has no parcel to collect",
@@ -128,8 +129,7 @@ extension LinkCommand {
     func run() async throws {
       let signer: LinkSigner = try await LinkSigner(signing)
       let id: LinkID = try await link.resolve(at: signer.api, timeout: signer.timeout)
-      try await signer.report(try await signer.submit(.concede(id, number: packet)), members: ["link": .string(id.hex)])
-      {
+      try await signer.report(try await signer.submit(.concede(id, number: packet)), members: ["link": id.hex]) {
         $0 == .notAuthorized ? "only the packet's sender and the link's sponsor can concede it" : nil
       }
     }

@@ -140,7 +140,7 @@ extension LinkCommand {
       facts.add("note", "the allowances are zero until the sponsor raises them")
       try await signer.report(
         try await signer.submit(action),
-        members: ["link": .string(id.hex), "groupKey": .string(succession.newKey.hex)], facts: facts
+        members: ["link": id.hex, "groupKey": succession.newKey.hex], facts: facts
       ) { code in
         switch code {
         case .stalePin: "the link cannot follow any more; end its packets with `novation link concede`"
@@ -171,7 +171,7 @@ extension LinkCommand {
           .failed, "the certificates do not conflict",
           hint: "they must be of one height, for different blocks or states, and signed by \(record.pin.groupKey.hex)")
       }
-      try await signer.report(try await signer.submit(.conflict(id, one, other)), members: ["link": .string(id.hex)])
+      try await signer.report(try await signer.submit(.conflict(id, one, other)), members: ["link": id.hex])
     }
 
     private static func read(_ path: String) throws -> GroupCertificate {

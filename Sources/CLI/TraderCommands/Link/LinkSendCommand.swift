@@ -94,7 +94,7 @@ extension LinkCommand {
     {
       var watch: PacketWatch
       do {
-        watch = try await PacketWatch(sent.json, sender: signer.account, api: signer.api, timeout: signer.timeout)
+        watch = try await PacketWatch(sent.receipt, sender: signer.account, api: signer.api, timeout: signer.timeout)
       } catch {
         try await signer.report(sent)
         throw CommandFailure(
@@ -170,13 +170,14 @@ extension LinkCommand {
     func run() async throws {
       let (api, patience): (NodeAPI, Duration) = (socket.api, timeout.timeout.duration)
       let deadline: ContinuousClock.Instant = .now + patience
-      let receipt = try await PacketWatch.read(RequestPath("transactions", transaction), at: api, timeout: patience)
-      if let first = receipt["duplicateOf"]?.string {
+      let receipt = try await PacketWatch.read(
+        ReceiptDocument.self, at: RequestPath("transactions", transaction), from: api, timeout: patience)
+      if let first = receipt.duplicateOf {
         throw CommandFailure(
           .unknown, "this transaction repeated the client ID of an earlier one",
           hint: "see `novation link wait \(printable(first))`")
       }
-      if let reason: String = receipt["error"]?["message"]?.string {
+      if let reason: String = receipt.error?.message {
         throw CommandFailure(.failed, "nothing was sent, because the transaction was rejected: \(printable(reason))")
       }
       var watch: PacketWatch = try await PacketWatch(receipt, sender: nil, api: api, timeout: patience)

@@ -96,7 +96,7 @@ extension LinkCommand {
       try await signer.report(
         try await signer.submit(
           .open(account: account, peer: other, terms: terms.applied(to: LinkTerms(outbound: 0, inbound: 0)))),
-        members: ["link": .string(id.hex)], facts: facts
+        members: ["link": id.hex], facts: facts
       ) { code in
         switch code {
         case .unknownAccount: "open the link account first: `novation account sub open \(subaccount)`"
@@ -151,7 +151,7 @@ extension LinkCommand {
       // Without --peer, a raise is signed for the key that the sponsor named at the opening, and not for a successor.
       try await signer.report(
         try await signer.submit(.limit(id, terms: wanted, peerKey: peer?.groupKey ?? record.peer.groupKey)),
-        members: ["link": .string(id.hex)], facts: facts
+        members: ["link": id.hex], facts: facts
       ) { code in
         switch code {
         case .wrongPeer:

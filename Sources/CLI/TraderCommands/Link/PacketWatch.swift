@@ -1,5 +1,6 @@
 // Follows a packet on its source network, from the transaction that sent it to its settlement.
 
+import APIModel
 import Clearing
 import Client
 import CommandKit
@@ -7,9 +8,22 @@ import Interchain
 import InterchainServices
 import Platform
 import Primitives
+import Server
 
 struct PacketWatch {
-  private enum Outcome: String { case inTransit, accepted, refused }
+  enum Outcome: String, Encodable { case inTransit, accepted, refused }
+
+  /// The member `packet` of what `--json` prints.
+  struct Document: Encodable {
+    let link: String
+    let number: UInt64
+    let outcome: Outcome
+    @Nullable var reason: String?
+    let charge: String
+    @Nullable var settledHeight: Height?
+    /// Only `link send` knows it.
+    let fee: String?
+  }
 
   private let transaction: String
   private let link: LinkID
@@ -26,36 +40,36 @@ struct PacketWatch {
   private var interruption: String?
 
   /// Finds the packet that the transaction of a final receipt sent.
-  init(_ receipt: JSONValue, sender: AccountID?, api: NodeAPI, timeout: Duration) async throws(CommandFailure) {
-    let hash: String = printable(receipt.text("transaction"))
-    let height: Height = Height(clamping: receipt["height"]?.integer ?? 0)
+  init(_ receipt: ReceiptDocument, sender: AccountID?, api: NodeAPI, timeout: Duration) async throws(CommandFailure) {
+    let hash: String = printable(receipt.transaction)
+    let height: Height = receipt.height ?? 0
     let path: RequestPath = RequestPath("events").with("from", String(height)).with("to", String(height))
       .with("account", sender?.hex).with("types", "transfer,packetSent")
     let deadline: ContinuousClock.Instant = .now + timeout
-    var page: JSONValue = try await Self.read(path, at: api, timeout: timeout)
+    var page = try await Self.read(EventsDocument.self, at: path, from: api, timeout: timeout)
     // A receipt can come before its block is in the node's ledger.
-    while Height(page.text("to")) ?? 0 < height {
+    while page.to < height {
       guard .now < deadline else {
         throw CommandFailure(.unknown, "block \(height) is not in the node's ledger yet")
       }
       try? await Task.sleep(for: .milliseconds(20))
-      page = try await Self.read(path, at: api, timeout: timeout)
+      page = try await Self.read(EventsDocument.self, at: path, from: api, timeout: timeout)
     }
-    let events: [JSONValue] = page["events"]?.array ?? []
-    guard let place: Int = events.firstIndex(where: { $0["interchain"]?.text("detail") == hash }),
-      let sent: JSONValue = events[place]["interchain"], let link: LinkID = LinkID(hex: sent.text("subject")),
-      let number: UInt64 = UInt64(sent.text("number"))
+    guard let place = page.events.firstIndex(where: { $0.interchain?.detail == hash }),
+      let sent = page.events[place].interchain, let link = LinkID(hex: sent.subject)
     else { throw CommandFailure(.failed, "the node knows of no packet that transaction \(hash) sent") }
-    let payment: JSONValue? = events[..<place].last { $0.text("account") == sent.text("account") }
-    (transaction, self.link, self.number, searchFrom) = (hash, link, number, height)
-    charge = Decimal.parse(sent.text("amount"), scale: Decimal.moneyScale) ?? 0
-    escrowed = 0 &- (Decimal.parse(payment?.text("amount") ?? "", scale: Decimal.moneyScale) ?? 0)
+    let payment = page.events[..<place].last { $0.account == sent.account }
+    (transaction, self.link, number, searchFrom) = (hash, link, sent.number, height)
+    charge = Decimal.parse(sent.amount, scale: Decimal.moneyScale) ?? 0
+    escrowed = 0 &- (Decimal.parse(payment?.amount ?? "", scale: Decimal.moneyScale) ?? 0)
   }
 
   /// Exit code 1 would say that the money is back, which a node's failure to answer does not show.
-  static func read(_ path: RequestPath, at api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> JSONValue {
+  static func read<Answer: Decodable>(_ type: Answer.Type, at path: RequestPath, from api: NodeAPI, timeout: Duration)
+    async throws(CommandFailure) -> Answer
+  {
     do {
-      return try await api.read(path, timeout: timeout)
+      return try await api.read(type, at: path, timeout: timeout)
     } catch {
       throw error.code == .failed ? CommandFailure(.unknown, error.message, hint: error.hint) : error
     }
@@ -88,30 +102,25 @@ struct PacketWatch {
     while searchFrom <= last {
       let path: RequestPath = RequestPath("events").with("from", String(searchFrom)).with("to", String(last))
         .with("types", "packetSettled")
-      let page: JSONValue = try await api.read(path, timeout: .seconds(5))
-      let settlements: [JSONValue] = (page["events"]?.array ?? []).compactMap { $0["interchain"] }
-      if let event = settlements.first(where: { $0.text("subject") == link.hex && $0.text("number") == String(number) })
-      {
-        reason = event["reason"]?.string
-        (outcome, settledHeight) = (reason == nil ? .accepted : .refused, Height(event.text("height")))
+      let page = try await api.read(EventsDocument.self, at: path, timeout: .seconds(5))
+      let settlements = page.events.compactMap(\.interchain)
+      if let event = settlements.first(where: { $0.subject == link.hex && $0.number == number }) {
+        reason = event.reason
+        (outcome, settledHeight) = (reason == nil ? .accepted : .refused, event.height)
         return true
       }
-      guard let read: Height = Height(page.text("to")), read >= searchFrom, read <= last else { return false }
-      searchFrom = read + 1
+      guard page.to >= searchFrom, page.to <= last else { return false }
+      searchFrom = page.to + 1
       progress.update("looking for its answer at height \(searchFrom) of \(last)")
     }
     return false
   }
 
-  func document(fee: Amount? = nil) -> JSONValue {
-    var members: [String: JSONValue] = [
-      "link": .string(link.hex), "number": .integer(Int64(clamping: number)), "outcome": .string(outcome.rawValue),
-      "reason": reason.map(JSONValue.string) ?? .null,
-      "charge": .string(Decimal.format(charge, scale: Decimal.moneyScale)),
-      "settledHeight": settledHeight.map { .integer(Int64(clamping: $0)) } ?? .null,
-    ]
-    members["fee"] = fee.map { .string(Decimal.format($0, scale: Decimal.moneyScale)) }
-    return .object(members)
+  func document(fee: Amount? = nil) -> Document {
+    Document(
+      link: link.hex, number: number, outcome: outcome, reason: reason,
+      charge: Decimal.format(charge, scale: Decimal.moneyScale), settledHeight: settledHeight,
+      fee: fee.map { Decimal.format($0, scale: Decimal.moneyScale) })
   }
 
   func facts(fee: Amount? = nil) -> Facts {

@@ -1,5 +1,6 @@
 // What positions will be worth and need in a parcel (LINK-6), from a node's what-if margin.
 
+import APIModel
 import Clearing
 import Client
 import CommandKit
@@ -15,37 +16,32 @@ struct ParcelEstimate {
   /// The node computes margin only for an existing account, so the question closes that account's own positions. Nil if none
   /// of `accounts` is on portfolio margin, or the node cannot say. Open orders raise the estimate.
   init?(_ positions: [MovedPosition], via accounts: [AccountID], api: NodeAPI, terms: NetworkTerms) async {
-    var candidates: [JSONValue] = []
+    var candidates: [AccountDocument] = []
     for account in accounts {
       let path: RequestPath = RequestPath("accounts", account.hex).with("consistency", "local")
-      guard let document: JSONValue = try? await api.read(path, timeout: .seconds(5)),
-        document["margin"]?["mode"] == "standard"
+      guard let document = try? await api.read(AccountDocument.self, at: path, timeout: .seconds(5)),
+        document.margin.mode == "standard"
       else { continue }
       candidates.append(document)
     }
-    guard let base: JSONValue = candidates.first(where: { $0["orders"]?.array?.isEmpty == true }) ?? candidates.first
-    else { return nil }
+    guard let base = candidates.first(where: { $0.orders.isEmpty }) ?? candidates.first else { return nil }
     let names: [String] = positions.map { InstrumentName.format($0.instrument, underlyings: terms.underlyings) }
     var trades: [String: Quantity] = Dictionary(zip(names, positions.map(\.quantity))) { $0.saturatingAdding($1) }
-    for held in base["positions"]?.array ?? [] {
-      let lots: Quantity = Decimal.parse(held.text("quantity"), scale: Decimal.quantityScale) ?? 0
-      trades[held.text("instrument")] = trades[held.text("instrument"), default: 0].subtracting(lots)
+    for held in base.positions {
+      let lots: Quantity = Decimal.parse(held.quantity, scale: Decimal.quantityScale) ?? 0
+      trades[held.instrument] = trades[held.instrument, default: 0].subtracting(lots)
     }
-    let question: JSONValue = [
-      "account": .string(base.text("account")),
-      "positions": .array(
-        trades.filter { $0.value != 0 }.map {
-          ["instrument": .string($0.key), "quantity": .string(Decimal.format($0.value, scale: Decimal.quantityScale))]
-        }),
-    ]
+    let question = WhatIfDocument(account: base.account, trades: trades)
     let path: RequestPath = RequestPath("margin", "what-if").with("consistency", "local")
-    guard let answer: JSONValue = try? await api.ask(path, question, timeout: .seconds(5)),
-      let margin: Amount = Decimal.parse(answer["after"]?.text("initial") ?? "", scale: Decimal.moneyScale)
+    guard
+      let answer = try? await api.answer(MarginAnswerDocument.self, at: path, to: question, timeout: .seconds(5))
+        .document,
+      let margin: Amount = Decimal.parse(answer.after.initial, scale: Decimal.moneyScale)
     else { return nil }
     var sum: Amount = 0
     for (name, position) in zip(names, positions) where position.instrument.kind != .future {
-      let line: JSONValue? = answer["positions"]?.array?.first { $0.text("instrument") == name }
-      guard let worth: Amount = position.worth(atPrice: line?.text("markPrice")) else { return nil }
+      let line = answer.positions.first { $0.instrument == name }
+      guard let worth: Amount = position.worth(atPrice: line?.markPrice) else { return nil }
       sum = sum.saturatingAdding(worth)
     }
     (value, initialMargin) = (sum, margin)

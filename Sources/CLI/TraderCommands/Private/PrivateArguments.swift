@@ -15,7 +15,8 @@ struct BookArgument: ParsableArguments {
 
   @Sendable private static func read(_ text: String) throws -> BookID {
     guard let number: BookID = BookID(text), Int(number) < BookLimits.numbers else {
-      throw ValidationError("a book has a number from 0 to \(BookLimits.numbers - 1); see `novation private list`.")
+      throw ValidationError(
+        "a book has a number from 0 to \(BookLimits.numbers - 1); see `novation query private-book`.")
     }
     return number
   }

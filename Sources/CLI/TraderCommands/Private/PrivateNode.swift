@@ -24,9 +24,9 @@ struct PrivateNodeOptions: ParsableArguments {
     try await PrivateNode(api: api ?? pin.api(socket), timeout: timeout.timeout, wallet: wallet.directory)
   }
 
-  func print(_ document: [String: JSONValue], _ screen: String) {
+  func print(_ document: some Encodable, _ screen: String) {
     if json.json {
-      Terminal.output.line(JSONText.render(JSONValue.object(document)))
+      Terminal.output.line(JSONText.render(document))
     } else {
       Terminal.output.show(screen)
     }
@@ -59,12 +59,16 @@ struct PrivateNode {
     ClientWallet(directory: wallet, chain: terms.chain, book: book, trustsNode: isLocal)
   }
 
-  /// Documents of the listed instruments by name; none if the node does not answer. It reads all, so that the node does not
+  /// The marks of the listed instruments by name; none if the node does not answer. It reads all, so that the node does not
   /// learn which are traded.
-  func instruments() async -> [String: JSONValue] {
-    let reply: JSONValue? = try? await api.read(
-      RequestPath("instruments").with("consistency", "local"), timeout: .seconds(2))
-    return Dictionary((reply?["instruments"]?.array ?? []).map { ($0.text("name"), $0) }) { first, _ in first }
+  func marks() async -> [String: Price] {
+    let path = RequestPath("instruments").with("consistency", "local")
+    let listed = try? await api.read(InstrumentsDocument.self, at: path, timeout: .seconds(2))
+    var marks: [String: Price] = [:]
+    for instrument in listed?.instruments ?? [] {
+      marks[instrument.name] = instrument.markPrice.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
+    }
+    return marks
   }
 }
 

@@ -1,5 +1,6 @@
 // ZK-3: the commands that make, sign and record the files that member and client exchange.
 
+import APIModel
 import ArgumentParser
 import BookWallet
 import Books
@@ -57,7 +58,7 @@ extension PrivateCommand {
       let offer: Offer = try node.member(of: book.number).offer(
         PrivateTrade(legs: legs, withdrawal: withdraw?.value ?? 0), seat: try state.activeSeat(of: owner).number,
         key: opened, state: state, validFor: validity.span, after: after, allowShort: allowShort)
-      let view: OfferView = OfferView(offer: offer, terms: node.terms, instruments: await node.instruments())
+      let view: OfferView = OfferView(offer: offer, terms: node.terms, marks: await node.marks())
       output.show(view, options)
       try output.write(view, options, next: "the client signs it with `novation private sign`")
     }
@@ -89,11 +90,11 @@ extension PrivateCommand {
       let wallet: ClientWallet = node.client(of: offer.book)
       var state: BookState = try await node.state(of: offer.book)
       let effect: ClientWallet.Effect = try wallet.review(offer, client: client, state: state, replacing: replace)
-      var view: OfferView = OfferView(offer: offer, terms: node.terms, instruments: await node.instruments())
+      var view: OfferView = OfferView(offer: offer, terms: node.terms, marks: await node.marks())
       if effect == .committed {
         _ = try wallet.accept(offer, client: client, state: state)
         let note: String = "state \(offer.sequence) is committed already, and the wallet has its openings"
-        return options.print(view.summary.merging(["committed": true]) { $1 }, note + "\n")
+        return options.print(view.summary.merging(["committed": true]), note + "\n")
       }
       try await prices.check(offer.trade.legs, for: .client, on: node)
       if case .replaces(let count) = effect { Terminal.warn("this cancels \(count) of your signed states") }
@@ -117,6 +118,12 @@ extension PrivateCommand {
   }
 
   struct Record: AsyncParsableCommand {
+    /// What `--json` adds to the offer.
+    private struct Recorded: Encodable {
+      let new: Bool
+      @Nullable var marginSurplus: String?
+    }
+
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "record", abstract: "Store a client's signed offer or withdrawal for the next batch.",
       discussion: """
@@ -140,9 +147,8 @@ extension PrivateCommand {
       }
       let recording: MemberWallet.Recording = try node.member(of: offer.book)
         .record(offer, state: state, allowShort: allowShort)
-      var document: [String: JSONValue] = OfferView(offer: offer, terms: node.terms, instruments: [:]).summary
-      document["new"] = .bool(recording.isNew)
-      document["marginSurplus"] = recording.surplus.map { .string(WideAmount.plain($0)) } ?? .null
+      let recorded = Recorded(new: recording.isNew, marginSurplus: recording.surplus.map { WideAmount.plain($0) })
+      let document = OfferView(offer: offer, terms: node.terms, marks: [:]).summary.merging(recorded)
       var facts: Facts = Facts()
       facts.add(
         recording.isNew ? "recorded" : "recorded before",
@@ -182,7 +188,7 @@ extension PrivateCommand {
       let state: BookState = try await node.state(of: book.number)
       let request: Offer = try node.client(of: book.number)
         .requestWithdrawal(amount?.value, key: opened, state: state, validFor: validity.span)
-      let view: OfferView = OfferView(offer: request, terms: node.terms, instruments: [:])
+      let view: OfferView = OfferView(offer: request, terms: node.terms, marks: [:])
       output.show(view, options)
       try output.write(view, options, next: "the member records it with `novation private record`")
     }
@@ -220,6 +226,6 @@ struct OfferOutput: ParsableArguments {
     } catch {
       throw CommandFailure(.failed, error.description, hint: "nothing is lost; repeat the command with another --out")
     }
-    options.print(view.summary.merging(["file": .string(path)]) { $1 }, "\nwrote \(printable(path)); \(next)\n")
+    options.print(view.summary.merging(["file": path]), "\nwrote \(printable(path)); \(next)\n")
   }
 }

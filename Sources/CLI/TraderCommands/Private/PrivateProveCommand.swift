@@ -1,5 +1,6 @@
 // `novation private prove`: sheet, proof, submission and outcome of a batch, once or again and again.
 
+import APIModel
 import ArgumentParser
 import BookWallet
 import Books
@@ -150,33 +151,47 @@ extension PrivateCommand {
 }
 
 private struct BatchView {
+  struct Document: Encodable {
+    struct Seat: Encodable {
+      let seat: SeatNumber
+      let marginSurplus: String
+    }
+
+    let status: String
+    @Nullable var refusal: String?
+    let book: BookID
+    let batch: UInt64
+    let term: UInt64
+    let sheet: UInt64
+    let height: Height
+    let digest: String
+    let seats: [Seat]
+    let changedSeats: [SeatNumber]
+    let expiredSeats: [SeatNumber]
+    let deferredSeats: [SeatNumber]
+    let hedge: [PrivatePositionDocument]
+    let proofBytes: Int
+    let provingMs: Int64
+  }
+
   let draft: BatchDraft
   let outcome: BatchOutcome
   let provingTime: Timestamp
   let terms: NetworkTerms
 
-  private var hedge: [(name: String, contracts: String)] {
-    draft.batch.transfer.positions.map {
-      (terms.name(of: $0.instrument), Decimal.format($0.quantity, scale: Decimal.quantityScale))
-    }
+  private var hedge: [PrivatePositionDocument] {
+    draft.batch.transfer.positions.map { .init(terms.name(of: $0.instrument), lots: $0.quantity) }
   }
 
-  var document: JSONValue {
-    func number(_ value: some BinaryInteger) -> JSONValue { .integer(Int64(clamping: value)) }
-    let margins: [JSONValue] = draft.margins.map {
-      ["seat": number($0.seat), "marginSurplus": .string(WideAmount.plain($0.surplus))]
-    }
-    return [
-      "status": outcome.refusal == nil ? "committed" : "refused",
-      "refusal": outcome.refusal.map { .string($0.name) } ?? .null, "book": number(draft.statement.book),
-      "batch": number(draft.statement.batch), "term": number(draft.statement.term), "sheet": number(outcome.sheet),
-      "height": number(outcome.height), "digest": .string(outcome.digest.hex), "seats": .array(margins),
-      "changedSeats": .array(draft.batch.states.map { number($0.state.seat) }),
-      "expiredSeats": .array(draft.expiredSeats.map(number)),
-      "deferredSeats": .array(draft.deferredSeats.map(number)),
-      "hedge": .array(hedge.map { ["instrument": .string($0.name), "quantity": .string($0.contracts)] }),
-      "proofBytes": number(draft.statement.proofBytes), "provingMs": number(provingTime / Duration64.millisecond),
-    ]
+  var document: Document {
+    Document(
+      status: outcome.refusal == nil ? "committed" : "refused", refusal: outcome.refusal?.name,
+      book: draft.statement.book, batch: draft.statement.batch, term: draft.statement.term, sheet: outcome.sheet,
+      height: outcome.height, digest: outcome.digest.hex,
+      seats: draft.margins.map { .init(seat: $0.seat, marginSurplus: WideAmount.plain($0.surplus)) },
+      changedSeats: draft.batch.states.map(\.state.seat), expiredSeats: draft.expiredSeats,
+      deferredSeats: draft.deferredSeats, hedge: hedge, proofBytes: draft.statement.proofBytes,
+      provingMs: provingTime / Duration64.millisecond)
   }
 
   func screen(_ style: Style) -> String {
@@ -191,9 +206,10 @@ private struct BatchView {
     facts.add("proof", .init("\(size) bytes, made in \(HumanText.duration(provingTime))"))
     if outcome.refusal == nil {
       if draft.statement.payoffs != nil { facts.add("term", .init("\(draft.statement.term) has begun")) }
-      for (name, contracts) in hedge {
-        let amount: String = HumanText.decimal(String(contracts.trimmingPrefix("-")))
-        facts.add(contracts.hasPrefix("-") ? "pool sold" : "pool bought", .init("\(amount) \(name)"))
+      for position in hedge {
+        let amount: String = HumanText.decimal(String(position.quantity.trimmingPrefix("-")))
+        facts.add(
+          position.quantity.hasPrefix("-") ? "pool sold" : "pool bought", .init("\(amount) \(position.instrument)"))
       }
     }
     return facts.render(style: style)

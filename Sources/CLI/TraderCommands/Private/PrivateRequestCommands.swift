@@ -15,7 +15,7 @@ extension PrivateCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "create", abstract: "Create a book for a member.",
       discussion: """
-        Choose a number that `novation private list` does not show. The book closes unless the member commits a batch \
+        Choose a number that `novation query private-book` does not show. The book closes unless the member commits a batch \
         within every --silence, starting now.
 
           novation private create 0 --member bob --series BTC-27MAR26 \\
@@ -56,7 +56,8 @@ extension PrivateCommand {
       try await request.send(
         .create(book.number, member: account, series: try node.terms.series(series), terms: terms), on: node,
         reasons: [
-          .alreadyExists: "Book \(book.number) exists. Choose a number that `novation private list` does not show.",
+          .alreadyExists:
+            "Book \(book.number) exists. Choose a number that `novation query private-book` does not show.",
           .notAuthorized: "Only the network's listing authority can create a book.",
           .limitReached: "The network has no room for another open book.",
         ])

@@ -33,7 +33,7 @@ extension PrivateCommand {
       let state: BookState = try await node.state(of: book.number)
       let view: SeatView = SeatView(
         report: try node.client(of: book.number).check(client: client, state: state), state: state, terms: node.terms,
-        instruments: await node.instruments())
+        marks: await node.marks())
       options.print(view.document, view.screen(Terminal.output.style))
     }
   }

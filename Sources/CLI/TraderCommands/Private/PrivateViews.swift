@@ -1,5 +1,6 @@
 // An offer and a seat, as people read them.
 
+import APIModel
 import BookWallet
 import Books
 import Clearing
@@ -12,13 +13,13 @@ import ZeroKnowledge
 struct OfferView {
   var offer: Offer
   let terms: NetworkTerms
-  /// The node's documents by name, for the marks.
-  let instruments: [String: JSONValue]
+  /// The node's, by the instrument's name.
+  let marks: [String: Price]
 
   /// The offer without its seed and signatures.
-  var summary: [String: JSONValue] {
+  var summary: JSONValue {
     let hidden: Set<String> = ["version", "blindingSeed", "memberSignature", "clientSignature"]
-    return (offer.document(terms: terms).object ?? [:]).filter { !hidden.contains($0.key) }
+    return .object(JSONValue.members(of: offer.document(terms: terms)).filter { !hidden.contains($0.key) })
   }
 
   func screen(_ style: Style) -> String {
@@ -47,18 +48,51 @@ struct OfferView {
       table.add([
         leg.quantity > 0 ? .init("buys", .green) : .init("sells", .red),
         contracts(Quantity(clamping: leg.quantity.magnitude)),
-        .init(name), money(leg.price), mark(of: instruments[name]).map(money) ?? "", contracts(held),
+        .init(name), money(leg.price), marks[name].map(money) ?? "", contracts(held),
       ])
     }
     return table
   }
 }
 
+/// A position as `--json` prints it.
+struct PrivatePositionDocument: Encodable {
+  let instrument: String
+  let quantity: String
+
+  init(_ instrument: String, lots: Quantity) {
+    self.instrument = instrument
+    quantity = Decimal.format(lots, scale: Decimal.quantityScale)
+  }
+}
+
 struct SeatView {
+  struct Document: Encodable {
+    struct Uncommitted: Encodable {
+      let sequence: UInt64
+      let deadline: String
+    }
+
+    let book: BookID
+    let seat: SeatNumber
+    let height: Height
+    let proven: Bool
+    let closed: Bool
+    let noticeGiven: Bool
+    let term: UInt64
+    let sequence: UInt64
+    let deposited: String
+    let withdrawn: String
+    let cash: String
+    @Nullable var equity: String?
+    let positions: [PrivatePositionDocument]
+    let uncommitted: [Uncommitted]
+  }
+
   let report: SeatReport
   let state: BookState
   let terms: NetworkTerms
-  let instruments: [String: JSONValue]
+  let marks: [String: Price]
 
   private var positions: [(name: String, lots: Quantity)] {
     zip(state.book.series, report.position.net).filter { $1 != 0 }.map { (terms.name(of: $0), $1) }
@@ -66,31 +100,20 @@ struct SeatView {
 
   /// At the payoffs, or else at the node's marks; nil if one is missing.
   private var equity: Int128? {
-    let marks: [Amount] = zip(state.book.series, report.position.net).compactMap { instrument, lots in
-      lots == 0 ? 0 : mark(of: instruments[terms.name(of: instrument)]).map { $0 / 1_000 }
+    let perLot: [Amount] = zip(state.book.series, report.position.net).compactMap { instrument, lots in
+      lots == 0 ? 0 : marks[terms.name(of: instrument)].map { $0 / 1_000 }
     }
-    return report.position.value(at: state.book.payoffs ?? marks).map { $0 + report.seat.netDeposits }
+    return report.position.value(at: state.book.payoffs ?? perLot).map { $0 + report.seat.netDeposits }
   }
 
-  var document: [String: JSONValue] {
-    [
-      "book": .integer(Int64(state.book.number)), "seat": .integer(Int64(report.seat.number)),
-      "height": .integer(Int64(clamping: state.height)), "proven": .bool(state.isProven),
-      "closed": .bool(state.book.closure != nil), "noticeGiven": .bool(report.seat.notice != nil),
-      "term": .integer(Int64(clamping: state.book.term)), "sequence": .integer(Int64(clamping: report.seat.sequence)),
-      "deposited": .string(WideAmount.plain(report.seat.deposited)),
-      "withdrawn": .string(WideAmount.plain(report.seat.withdrawn)),
-      "cash": .string(WideAmount.plain(report.position.cash)),
-      "equity": equity.map { .string(WideAmount.plain($0)) } ?? .null,
-      "positions": .array(
-        positions.map {
-          ["instrument": .string($0.name), "quantity": .string(Decimal.format($0.lots, scale: Decimal.quantityScale))]
-        }),
-      "uncommitted": .array(
-        report.uncommitted.map {
-          ["sequence": .integer(Int64(clamping: $0.sequence)), "deadline": .string(ISO8601.format($0.deadline))]
-        }),
-    ]
+  var document: Document {
+    Document(
+      book: state.book.number, seat: report.seat.number, height: state.height, proven: state.isProven,
+      closed: state.book.closure != nil, noticeGiven: report.seat.notice != nil, term: state.book.term,
+      sequence: report.seat.sequence, deposited: WideAmount.plain(report.seat.deposited),
+      withdrawn: WideAmount.plain(report.seat.withdrawn), cash: WideAmount.plain(report.position.cash),
+      equity: equity.map { WideAmount.plain($0) }, positions: positions.map { .init($0.name, lots: $0.lots) },
+      uncommitted: report.uncommitted.map { .init(sequence: $0.sequence, deadline: ISO8601.format($0.deadline)) })
   }
 
   func screen(_ style: Style) -> String {
@@ -112,7 +135,7 @@ struct SeatView {
     }
     var table: TextTable = TextTable([.init("series"), .init("position", .decimal), .init("mark", .money)])
     for (name, lots) in positions {
-      table.add([.init(name), contracts(lots), mark(of: instruments[name]).map(money) ?? ""])
+      table.add([.init(name), contracts(lots), marks[name].map(money) ?? ""])
     }
     return facts.render(style: style) + (positions.isEmpty ? "" : "\n" + table.render(style: style))
   }
@@ -127,10 +150,6 @@ struct SeatView {
       return "\(states), \(last.deadline < state.time ? "expired at" : "valid until") \(time)"
     }
   }
-}
-
-private func mark(of instrument: JSONValue?) -> Price? {
-  instrument.flatMap { Decimal.parse($0.text("markPrice"), scale: Decimal.moneyScale) }
 }
 
 private func money(_ amount: Amount) -> TextTable.Cell { .init(HumanText.decimal(WideAmount.plain(amount))) }

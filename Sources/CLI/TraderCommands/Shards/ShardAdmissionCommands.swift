@@ -158,20 +158,20 @@ extension ShardCommand {
 
     init(_ socket: SocketOption, timeout: Duration) async throws(CommandFailure) {
       try socket.requireSocket()
-      let document: JSONValue = try await socket.api.read(
-        RequestPath("genesis").with("proof", "true"), timeout: timeout)
-      guard let bytes: [UInt8] = Hex.decode(document.text("bytes")),
+      let document = try await socket.api.read(
+        GenesisDocument.self, at: RequestPath("genesis").with("proof", "true"), timeout: timeout)
+      guard let bytes: [UInt8] = document.bytes.flatMap({ Hex.decode($0) }),
         let genesis: Genesis = try? WireReader.decode(Genesis.self, from: bytes)
       else { throw NodeAPI.failure(.malformed("/v1/genesis lacks the genesis bytes")) }
       guard genesis.market.anchor == nil else {
         throw CommandFailure(.failed, "this node belongs to a shard", hint: "give a node of the anchor")
       }
-      let status: JSONValue = try await socket.api.read(RequestPath("status"), timeout: timeout)
-      guard let key: PublicKey = PublicKey(hex: status.text("groupKey")) else {
+      let status = try await socket.api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
+      guard let key: PublicKey = status.groupKey.flatMap({ PublicKey(hex: $0) }) else {
         throw CommandFailure(.failed, "the network has no group key yet", hint: "see `novation query keys`")
       }
       (self.genesis, groupKey) = (genesis, key)
-      version = max(2, ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 0))
+      version = max(2, status.protocolVersion)
     }
 
     /// Reads a shard's genesis file, and refuses it unless it belongs to the node's network.

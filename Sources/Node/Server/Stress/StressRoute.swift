@@ -100,7 +100,8 @@ final class StressRoute: Sendable {
         }
         caller.resume(
           returning: StressReport(
-            point: point, rules: input.rules, gaps: zip(input.gaps, terms).map { StressDocument.Gap($0, of: $1.symbol) },
+            point: point, rules: input.rules,
+            gaps: zip(input.gaps, terms).map { StressDocument.Gap($0, of: $1.symbol) },
             accounts: house.accounts.count, positions: house.positionCount, stale: stale,
             outcomes: moves.map { test.outcome(of: $0, top: top) }))
       }

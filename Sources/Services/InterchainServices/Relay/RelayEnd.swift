@@ -1,5 +1,6 @@
 // One of a relayer's two networks, and what the relayer asks of a node there.
 
+import APIModel
 import Clearing
 import Client
 import Execution
@@ -55,21 +56,23 @@ struct RelayNode: Sendable {
     self.isReadOnly = isReadOnly
     poolChain = end.nodes.chain
     api = end.nodes.api
-    let genesis: JSONValue = try await api.read(
-      RequestPath("genesis").with("consistency", "local"), timeout: Self.timeout)
-    guard let chain: Digest = genesis["chainId"]?.string.flatMap({ Digest(hex: $0) }) else {
+    let genesis = try await api.read(
+      GenesisDocument.self, at: RequestPath("genesis").with("consistency", "local"), timeout: Self.timeout)
+    guard let chain: Digest = Digest(hex: genesis.chainId) else {
       throw NodeAPI.failure(.malformed("/v1/genesis lacks chainId"))
     }
     self.end = end
     self.chain = chain
-    anchor = genesis["anchor"]?["chain"]?.string.flatMap { Digest(hex: $0) }
-    anchorKey = genesis["anchor"]?["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
+    anchor = genesis.anchor.flatMap { Digest(hex: $0.chain) }
+    anchorKey = genesis.anchor.flatMap { PublicKey(hex: $0.groupKey) }
   }
 
   /// The chain from whose state this network has resumed, if it has (RESUME-3).
   func formerChain() async throws(CommandFailure) -> Digest? {
     let path = RequestPath("genesis").with("consistency", "local").with("proof", "true")
-    let bytes = try await api.read(path, timeout: Self.timeout)["bytes"]?.string.flatMap { Hex.decode($0) }
+    let bytes = try await api.read(GenesisDocument.self, at: path, timeout: Self.timeout).bytes.flatMap {
+      Hex.decode($0)
+    }
     return bytes.flatMap { try? WireReader.decode(Genesis.self, from: $0) }?.resume?.chain
   }
 

@@ -18,7 +18,8 @@ extension NetworkTests {
       ("risk lift", ["validator propose lift", "instrument resume"]), ("order buy", ["order place --side buy"]),
       ("shard list", ["shard status"]), ("halt", ["instrument halt", "risk halt"]),
       ("account alice", ["query account alice"]), ("instrument remove", []), ("key add", []), ("key delete", []),
-      ("query trade", ["trades"]), ("validator node0", ["validator status node0"]), ("query list", []), ("link create", []),
+      ("query trade", ["trades"]), ("validator node0", ["validator status node0"]), ("query list", []),
+      ("link create", []),
     ])
     func aSuggestionStaysWithItsNoun(typed: String, expected: [String]) {
       #expect(suggestions(typed).sorted() == expected.sorted())
