@@ -4,11 +4,11 @@ public struct AccountRiskDocument: Codable, Sendable {
   /// The Greeks of a whole position: those of one long contract, times the signed quantity.
   public struct Greeks: Codable, Sendable {
     /// In units of the underlying.
-    public var delta: String
+    public var delta: DecimalText
     /// The change of `delta` when the price rises by one USD.
-    public var gamma: String
-    public var vegaPerPoint: String
-    public var thetaPerDay: String
+    public var gamma: DecimalText
+    public var vegaPerPoint: DecimalText
+    public var thetaPerDay: DecimalText
 
     public init(delta: String, gamma: String, vegaPerPoint: String, thetaPerDay: String) {
       self.delta = delta
@@ -21,11 +21,11 @@ public struct AccountRiskDocument: Codable, Sendable {
   public struct Position: Codable, Sendable {
     public var instrument: String
     /// Negative if it is short.
-    public var quantity: String
-    public var averagePrice: String
+    public var quantity: DecimalText
+    public var averagePrice: DecimalText
     /// Null, like `unrealised`, before the instrument's first price.
-    @Nullable public var markPrice: String?
-    @Nullable public var unrealised: String?
+    @Nullable public var markPrice: DecimalText?
+    @Nullable public var unrealised: DecimalText?
     /// Null without a price, and after the expiry.
     @Nullable public var greeks: Greeks?
 
@@ -44,13 +44,13 @@ public struct AccountRiskDocument: Codable, Sendable {
 
   /// The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index.
   public struct Profit: Codable, Sendable {
-    public var realised: String
-    public var fees: String
-    public var liquidation: String
+    public var realised: DecimalText
+    public var fees: DecimalText
+    public var liquidation: DecimalText
     /// Realised and unrealised P&L and `liquidation`, less `fees`.
-    public var net: String
+    public var net: DecimalText
     /// The time from which the totals count, or null if that is the genesis.
-    @Nullable public var since: String?
+    @Nullable public var since: TimeText?
 
     public init(realised: String, fees: String, liquidation: String, net: String, since: String?) {
       self.realised = realised
@@ -65,9 +65,9 @@ public struct AccountRiskDocument: Codable, Sendable {
 
   public struct Level: Codable, Sendable {
     public var level: LevelName
-    public var amount: String
+    public var amount: DecimalText
     /// Equity less `amount`. It is negative if the account is below the level.
-    public var buffer: String
+    public var buffer: DecimalText
 
     public init(level: LevelName, amount: String, buffer: String) {
       self.level = level
@@ -78,8 +78,9 @@ public struct AccountRiskDocument: Codable, Sendable {
 
   /// A price of the index, and its distance from the present one as a fraction: "-0.06" is a fall of 6 %.
   public struct Move: Codable, Sendable {
-    public var price: String
-    public var change: String
+    public var price: DecimalText
+    /// The distance from the present index, as a fraction of it.
+    public var change: DecimalText
 
     public init(price: String, change: String) {
       self.price = price
@@ -103,12 +104,12 @@ public struct AccountRiskDocument: Codable, Sendable {
 
   /// The outcome that sets the initial margin, with the worst of the open orders filled.
   public struct Scenario: Codable, Sendable {
-    /// move, tail, skew, termStructure, dayPasses, basis, smileShapes, between or premiums
+    /// - Values: move, tail, skew, termStructure, dayPasses, basis, smileShapes, between, premiums
     public var kind: String
-    /// A clause in lower case, such as "BTC rises by 18% and volatility rises".
+    /// A clause in lower case, such as "BTC rises by 18% and volatility rises". The wording may change.
     public var description: String
     /// The loss as it counts in the margin.
-    public var loss: String
+    public var loss: DecimalText
 
     public init(kind: String, description: String, loss: String) {
       self.kind = kind
@@ -119,8 +120,8 @@ public struct AccountRiskDocument: Codable, Sendable {
 
   /// The account's cash and marked positions at one price of the index.
   public struct Point: Codable, Sendable {
-    public var price: String
-    public var value: String
+    public var price: DecimalText
+    public var value: DecimalText
 
     public init(price: String, value: String) {
       self.price = price
@@ -132,12 +133,14 @@ public struct AccountRiskDocument: Codable, Sendable {
   public struct Outlook: Codable, Sendable {
     /// Null if no scenario loses, and for a fully collateralised account.
     @Nullable public var scenario: Scenario?
-    /// In the order of `levels`.
+    /// In the order of `levels`. An outdated outlook leaves out a level that equity was below then, and has regained
+    /// since.
     public var limits: [Limit]
-    /// Ascending by price, like `atExpiry`.
+    /// The account's value against the index, ascending by price like `atExpiry`.
     public var today: [Point]
     /// The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if there are only orders.
     @Nullable public var expiry: String?
+    /// The value at that expiry, if the index goes to each price and stays there.
     public var atExpiry: [Point]
     /// The state that it was computed from.
     public var height: UInt64
@@ -162,12 +165,12 @@ public struct AccountRiskDocument: Codable, Sendable {
   public struct Underlying: Codable, Sendable {
     public var symbol: String
     /// Null before its first price.
-    @Nullable public var index: String?
+    @Nullable public var index: DecimalText?
     /// Whether a price that values the positions is missing, in doubt or more than 3 s old.
     public var isPriceStale: Bool
     /// The sums over its positions, or null if it has none with a price.
     @Nullable public var greeks: AccountGreeksDocument.Total?
-    /// Null without an index, and while the node computes the first outlook.
+    /// Null without an index, and while the node computes the first one.
     @Nullable public var outlook: Outlook?
 
     public init(
@@ -184,28 +187,29 @@ public struct AccountRiskDocument: Codable, Sendable {
   /// A market maker has thousands of orders, so only this many of each kind are listed.
   public static let ordersMax: Int = 200
 
-  public var account: String
-  public var cash: String
+  public var account: HashText
+  public var cash: DecimalText
   /// Cash and all positions at their marks. It differs from `margin.equity` only if the account is fully collateralised.
-  public var value: String
+  public var value: DecimalText
   public var margin: MarginDocument
   /// From the highest down. Before protocol version 4 there is no stop level.
   public var levels: [Level]
   /// The sum over the positions that have a mark.
-  public var unrealised: String
-  /// Null while the node's history index is off or behind.
+  public var unrealised: DecimalText
+  /// Null while the history index is off or behind, and for a pool.
   @Nullable public var profit: Profit?
+  /// Those in which the account has positions or orders.
   public var underlyings: [Underlying]
   public var positions: [Position]
-  /// The oldest `ordersMax` of `orderCount`, without `totalFilled`.
+  /// The oldest 200 of `orderCount`, without `totalFilled`.
   public var orders: [OrderDocument]
   public var orderCount: Int
-  /// The oldest `ordersMax` of `triggerCount` stops and take-profits.
+  /// The oldest 200 of `triggerCount` stops and take-profits.
   public var triggers: [TriggerDocument]
   public var triggerCount: Int
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(
     account: String, cash: String, value: String, margin: MarginDocument, levels: [Level], unrealised: String,

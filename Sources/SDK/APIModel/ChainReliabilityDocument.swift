@@ -46,28 +46,34 @@ public struct ChainReliabilityDocument: Codable, Sendable {
 
   public struct Deadline: Codable, Sendable {
     public var seconds: UInt64
-    /// Seconds from which the next index was further away than the deadline.
+    /// Seconds from which the next index price was further away than the deadline.
     public var lateSeconds: UInt64
     /// The share of the observed seconds that were not late; null while there are none.
     @Nullable public var reliabilityPpm: Int64?
   }
 
   public var underlying: String
+  /// recording, noData (no index price yet) or notActive (protocol version 1).
   public var status: Status
+  /// The part of the 30-day window that the record covers.
   public var observedSeconds: UInt64 = 0
   /// Time since the last counted round. The figures treat this gap as if it ended now.
   @Nullable public var openGapSeconds: UInt64? = nil
+  /// For 1, 2, 4 and so on to 2,048 seconds.
   public var deadlines: [Deadline] = []
+  /// The shortest deadline with at most 2,592 late seconds, or else 2,048.
   @Nullable public var horizonSeconds: UInt64? = nil
-  /// The rate in force, and the one announced for `nextAt`.
+  /// The rate in force, in ppm of the value of an account's net delta.
   public var addOnPpm: Int64 = 0
+  /// The rate announced for `nextAt`. A stressed market cancels a rise.
   public var nextAddOnPpm: Int64 = 0
-  @Nullable public var nextAt: String? = nil
-  /// The rate that the horizon calls for, which daily reviews approach.
+  /// The earliest time of the next daily review.
+  @Nullable public var nextAt: TimeText? = nil
+  /// The rate that the horizon calls for, limited by the parameter outageMostPpm.
   @Nullable public var targetPpm: Int64? = nil
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
   public var proof: ProofDocument?
 
   /// Without records, the document says why there are none.

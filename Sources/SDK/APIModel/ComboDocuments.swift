@@ -6,32 +6,33 @@ public import Primitives
 
 public struct ComboLegDocument: Codable, Hashable, Sendable {
   public var instrument: String
+  /// Contracts of this leg per combo contract; negative if the combo's buyer sells them.
   public var ratio: Int64
 }
 
 public struct ComboDocument: Codable, Sendable {
-  /// As in transactions.
-  public var id: String
+  /// The 64-bit instrument ID of transactions, in decimal.
+  public var id: IntegerText
   /// Such as BTC-COMBO-7; it stands where an instrument is asked for.
   public var name: String
   public var legs: [ComboLegDocument]
-  public var tick: String
-  public var lot: String
-  public var volume: String
-  @Nullable public var markPrice: String?
+  public var tick: DecimalText
+  public var lot: DecimalText
+  public var volume: DecimalText
+  @Nullable public var markPrice: DecimalText?
   /// Of orders for the combo itself.
-  @Nullable public var bestBid: String?
-  @Nullable public var bestAsk: String?
-  /// Of the best orders for its legs.
-  @Nullable public var impliedBid: String?
-  @Nullable public var impliedAsk: String?
+  @Nullable public var bestBid: DecimalText?
+  @Nullable public var bestAsk: DecimalText?
+  /// The bid implied by the best orders in the leg books.
+  @Nullable public var impliedBid: DecimalText?
+  @Nullable public var impliedAsk: DecimalText?
 }
 
 public struct CombosDocument: Codable, Sendable {
   public var combos: [ComboDocument]
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(combos: [ComboDocument], height: UInt64, stateRoot: String, consistency: String) {
     self.combos = combos
@@ -44,12 +45,13 @@ public struct CombosDocument: Codable, Sendable {
 /// Trades on firm quotes: every leg with every maker.
 public struct NegotiatedTradeDocument: Codable, Sendable {
   public struct Part: Codable, Sendable {
-    public var maker: String
-    public var price: String
-    public var quantity: String
+    /// The maker's account.
+    public var maker: HashText
+    public var price: DecimalText
+    public var quantity: DecimalText
     public var trades: [TradeDocument]
   }
-  public var takerSide: String
+  public var takerSide: SideText
   public var legs: [ComboLegDocument]
   public var parts: [Part]
 }
@@ -57,9 +59,9 @@ public struct NegotiatedTradeDocument: Codable, Sendable {
 /// All legs of one trade of a combo.
 public struct ComboTradeDocument: Codable, Sendable {
   public var combo: String
-  public var price: String
-  public var quantity: String
-  public var takerSide: String
+  public var price: DecimalText
+  public var quantity: DecimalText
+  public var takerSide: SideText
   public var legs: [TradeDocument]
 }
 

@@ -3,28 +3,28 @@
 public import ClearingModel
 public import Primitives
 
-/// An open withdrawal: what whoever keeps the money needs to pay it.
+/// An open withdrawal, with what the custodian needs in order to pay it.
 public struct WithdrawalDocument: Codable, Sendable {
   /// Its number.
   public var withdrawal: UInt64
-  public var account: String
-  public var amount: String
-  /// Bytes, as the source understands them.
-  public var destination: String
-  /// Place of the source in the genesis.
+  public var account: HashText
+  public var amount: DecimalText
+  /// UTF-8 text, or 128 bytes that begin with ff and are encrypted to the custodian (CUSTODY-12).
+  public var destination: HexText
+  /// Index into the sources of the genesis.
   public var source: Int
   /// Null where the genesis names no sources.
   @Nullable public var sourceName: String?
-  public var requested: String
-  /// It may be paid from then on, and until then; null: without an end.
-  public var payableFrom: String
-  @Nullable public var payableUntil: String?
-  /// Nobody can take it back any more.
+  public var requested: TimeText
+  /// It may be paid from this time until `payableUntil`, which is null if there is no end.
+  public var payableFrom: TimeText
+  @Nullable public var payableUntil: TimeText?
+  /// Whether it is authorised, after which it cannot be cancelled.
   public var authorised: Bool
-  /// Of a single one: which state it is from.
+  /// Only when a single withdrawal is read, like `stateRoot`, `consistency` and `proof`.
   public var height: UInt64?
-  public var stateRoot: String?
-  public var consistency: String?
+  public var stateRoot: HashText?
+  public var consistency: ConsistencyText?
   public var proof: ProofDocument?
 
   /// `time`: of the block after which it stands so.
@@ -55,8 +55,8 @@ public struct WithdrawalsDocument: Codable, Sendable {
   /// Ascending by number, at most a thousand.
   public var withdrawals: [WithdrawalDocument]
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(withdrawals: [WithdrawalDocument], height: UInt64, stateRoot: String, consistency: String) {
     self.withdrawals = withdrawals
@@ -74,15 +74,15 @@ public struct ListingRuleDocument: Codable, Sendable {
   public var months: Int
   public var quarters: Int
   public var hour: Int
-  /// On each side of the index.
+  /// Number of strikes on each side of the index.
   public var strikes: Int
-  /// Largest distance of strikes, in parts per million of the index.
+  /// Maximum strike interval, in parts per million of the index.
   public var stepPpm: Int64
-  public var tick: String
-  public var lot: String
-  public var futureTick: String
+  public var tick: DecimalText
+  public var lot: DecimalText
+  public var futureTick: DecimalText
   /// Zero: no futures.
-  public var futureLot: String
+  public var futureLot: DecimalText
   public var limit: Int
 
   public init(_ rule: ListingRule, underlyings: [UnderlyingTerms]) {
@@ -105,8 +105,8 @@ public struct ListingRuleDocument: Codable, Sendable {
 public struct ListingRulesDocument: Codable, Sendable {
   public var rules: [ListingRuleDocument]
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(rules: [ListingRuleDocument], height: UInt64, stateRoot: String, consistency: String) {
     self.rules = rules

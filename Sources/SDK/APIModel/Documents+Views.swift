@@ -42,10 +42,10 @@ extension OrderDocument {
 
 public struct OrderReadDocument: Codable, Sendable {
   public var order: OrderDocument
-  public var account: String
+  public var account: HashText
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
   public var proof: ProofDocument?
 
   public init(
@@ -332,39 +332,44 @@ extension OrderOutcome {
   func side(among restingSides: [OrderID: Side]) -> Side? { restsUnfilled ? restingSides[id] : nil }
 }
 
-/// The market terms that a program needs to trade, and those that decide what a trader may do; fixed at genesis.
+/// The market's terms, which a program needs in order to trade.
 public struct GenesisDocument: Codable, Sendable {
-  public var chainId: String
+  public var chainId: HashText
   var name: String
   public var network: String
-  public var time: String
-  public var clockStart: String
+  public var time: TimeText
+  public var clockStart: TimeText
   public var clockRate: Int64
+  /// In the order used by instrument numbers.
   public var underlyings: [String]
-  public var custodian: String
-  var listingAuthority: String
-  var validators: [String]
+  public var custodian: HashText
+  var listingAuthority: HashText
+  var validators: [HashText]
+  /// Parts per million of the index per contract. An option's fee is capped at premiumCapPpm of its premium.
   var fees: GenesisFile.Fees
+  /// The oldest order at a price gets firstSharePpm of an incoming order, and the rest is allocated pro-rata. 1000000
+  /// is pure time priority.
   var matching: Matching
   /// Margin, price bands and auctions, and liquidation, in the words of the genesis file.
   var risk: GenesisFile.Risk
   var trading: GenesisFile.Trading
   var liquidation: GenesisFile.Liquidation
-  /// Left out where the custodian alone says what came in.
+  /// Absent if there are no sources and no limits.
   public var custody: GenesisFile.Custody?
-  /// Absent unless the network is a shard.
+  /// Only on a shard: its anchor, and the anchor's group key at the shard's genesis.
   public var anchor: GenesisFile.Anchor?
   /// Only with `proof=true`: the canonical bytes of the genesis, whose hash is the chain ID.
-  public var bytes: String?
-  /// The state that the node was in when it said so.
+  public var bytes: HexText?
+  /// Height of the state that was read.
   var height: UInt64
-  var stateRoot: String
-  var consistency: String
+  var stateRoot: HashText
+  /// Always local.
+  var consistency: ConsistencyText
 
   /// Who trades first at a price (rules M1 to M3).
   struct Matching: Codable, Sendable {
     var firstSharePpm: Int64
-    var leastAllocation: String
+    var leastAllocation: DecimalText
   }
 
   /// `terms` are those in force, if a quorum may have changed them.

@@ -27,17 +27,18 @@ public struct FallbackDocument: Codable, Sendable {
     case held, missing
   }
 
-  /// The committee has a coin key.
+  /// Whether the committee has a coin key.
   public var available: Bool
-  /// A validator prefers elections (ASYNC-1). An observer's last final block was elected.
+  /// On a validator, whether it now prefers elections to scheduled leaders (ASYNC-1). On an observer, whether its last
+  /// final block was elected.
   public var active: Bool
-  /// Elections that this node has joined since it started.
+  /// Elections that this node has joined since it started. Observers join none.
   public var elections: UInt64
-  /// Elected blocks that became final here since this node started.
+  /// Elected blocks that became final at this node since it started.
   public var finalised: UInt64
   /// Null while the fallback is available.
   @Nullable public var reason: Reason?
-  /// Of the coin key. Null without a key, on an observer and on the trading listener.
+  /// held or missing; null without a coin key, on an observer and on the trading listener.
   @Nullable public var ownShare: Share?
 
   public init(available: Bool, active: Bool, elections: UInt64, finalised: UInt64, reason: Reason?, ownShare: Share?) {

@@ -3,9 +3,9 @@
 /// What became of a batch of lines.
 public struct FeedDocument: Codable, Sendable {
   public struct Refused: Codable, Sendable {
-    /// From 1, within the request.
+    /// Line number in the request, starting at 1 and ignoring blank lines.
     public var line: Int
-    /// malformed | unlisted | stale | early | wild
+    /// One of malformed, unlisted, stale, early or wild.
     public var reason: String
     public var message: String
 

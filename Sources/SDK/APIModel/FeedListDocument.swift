@@ -3,10 +3,11 @@
 public struct FeedListDocument: Codable, Sendable {
   public struct Underlying: Codable, Sendable {
     public var name: String
-    /// The network's latest index and its real time; null before the first round.
-    @Nullable public var index: String?
-    @Nullable public var time: String?
-    /// Every listed expiry that has not passed, with or without prices so far.
+    /// The network's latest index in USD; null before the first round.
+    @Nullable public var index: DecimalText?
+    /// The real time of that index.
+    @Nullable public var time: TimeText?
+    /// Every listed expiry that has not passed.
     public var expiries: [Expiry]
 
     public init(name: String, index: String?, time: String?, expiries: [Expiry]) {
@@ -18,9 +19,9 @@ public struct FeedListDocument: Codable, Sendable {
   }
 
   public struct Expiry: Codable, Sendable {
-    public var expiry: String
+    public var expiry: TimeText
     /// The time-weighted average of the index since the settlement window opened; null until then.
-    @Nullable public var average: String?
+    @Nullable public var average: DecimalText?
 
     public init(expiry: String, average: String?) {
       self.expiry = expiry
@@ -29,8 +30,8 @@ public struct FeedListDocument: Codable, Sendable {
   }
 
   /// The node's clock, by which it judges lines.
-  public var time: String
-  public var marketTime: String
+  public var time: TimeText
+  public var marketTime: TimeText
   public var protocolVersion: UInt32
   public var underlyings: [Underlying]
 

@@ -9,48 +9,52 @@ public struct KeysDocument: Codable, Sendable {
     public struct Endorsement: Codable, Sendable {
       /// Index into `committee`.
       public var validator: UInt16
-      public var signature: String
+      public var signature: HexText
     }
 
     public var generation: UInt32
-    public var oldKey: String
-    public var newKey: String
+    public var oldKey: HashText
+    public var newKey: HashText
     /// The block in which the generation of `newKey` completed.
     public var height: UInt64
     /// The block in which `newKey` took over. It is not signed.
     public var activatedAt: UInt64
-    public var committee: [String]
+    public var committee: [HashText]
     public var signatures: [Endorsement]
-    /// LINK-12: a `CommitteeProof` of the last block that `oldKey` certified, in hex. Absent if the node has none.
-    public var committeeProof: String?
+    /// The certificate and header of the last block that `oldKey` certified (LINK-12). Absent if the node never had
+    /// that block, and before the latest 16 successions.
+    public var committeeProof: HexText?
   }
 
-  /// A key that any f + 1 members of the present committee can use (ASYNC-9).
+  /// A threshold key of the current validators (ASYNC-9). The member is absent while there is no such key.
   public struct Key: Codable, Sendable {
-    public var key: String
+    public var key: HashText
     /// Rises with every renewal.
     public var generation: UInt64
+    /// Number of validators that together can use the key.
     public var threshold: Int
     /// Validators that were dealt a share and have not reported its loss.
     public var holders: Int
   }
 
-  public var chainId: String
+  public var chainId: HashText
   /// Null until the first key exists.
   @Nullable public var groupKey: String?
+  /// Number of times the group key has been replaced.
   public var generation: UInt32
-  /// none | active | failing | generating | endorsing
+  /// failing means that resharings lack shares. generating and endorsing mean that the key is being replaced.
+  /// - Values: none, active, failing, generating, endorsing
   public var state: String
-  /// Identity keys of the present validators, in their order.
-  public var committee: [String]
+  /// Identity keys of the current validators, in committee order.
+  public var committee: [HashText]
   /// Oldest first.
   public var successions: [Succession]
   /// Each is absent while there is no such key.
   public var coinKey: Key?
   public var sealingKey: Key?
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 }
 
 extension KeysDocument {

@@ -1,20 +1,20 @@
 // The `ledger` member of `/v1/status`.
 
-/// The size of a ledger and where it is heading; `ledger` in the status document. Sizes are bytes.
+/// The size of this node's `ledger`, and when it will be full at the growth rate of about the last 15 minutes.
 public struct LedgerForecast: Codable, Sendable {
   public enum Limit: String, Codable, Sendable { case mapSize, disk }
 
   public var fileBytes: Int64
-  /// The part of the file that holds data.
+  /// The part of the file that holds data; the rest is reused before the file grows.
   public var liveBytes: Int64
-  /// How large the file can become.
+  /// The maximum size of the file.
   public var limitBytes: Int64
   public var limitedBy: Limit
-  /// Zero once retention removes as much as is added; null in the first seconds of a ledger.
+  /// 0 once retention removes as much as is added; null in the first seconds of a ledger.
   @Nullable public var growthBytesPerDay: Int64?
   /// Null if the limit is never reached, or the growth is not known yet.
   @Nullable public var daysLeft: Double?
-  /// The file size that retention stays within; null without retention, or where that is beyond the limit.
+  /// The file size at which retention stops growth; null without retention, or if that size exceeds the limit.
   @Nullable public var plateauBytes: Int64?
 
   public init(

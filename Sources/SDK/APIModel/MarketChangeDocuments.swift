@@ -8,7 +8,7 @@ public import Primitives
 /// One value that a change sets.
 public struct ChangedValue: Codable, Sendable {
   public let name: String
-  /// Null if there is none, and in events other than a correction's, which know only their block.
+  /// Null if there is none, and in events other than that of a correction.
   @Nullable public var old: String?
   public let new: String
 
@@ -87,12 +87,13 @@ extension MarketChange {
 
 /// A decided change of the market.
 public struct MarketChangeDocument: Codable, Sendable {
-  /// 0 on a shard that follows its anchor.
+  /// The change's number; 0 on a shard that follows its anchor.
   public let id: UInt64
-  /// announced | inForce | refused
+  /// - Values: announced, inForce, refused
   public let state: String
   /// The end of its notice, or else the time of the block.
-  public let from: String
+  public let from: TimeText
+  /// - Values: settings, underlying, role, payment, measure, correction
   public let kind: String
   public let summary: String
   public let values: [ChangedValue]
@@ -114,9 +115,10 @@ public struct MarketChangeDocument: Codable, Sendable {
   }
 }
 
-/// What a quorum can change about the market, as it is now.
+/// What a quorum can change about the market, from protocol version 3.
 public struct MarketTermsDocument: Codable, Sendable {
   public struct Parameter: Codable, Sendable {
+    /// As in the genesis file, such as risk.priceRangePpm.
     public let name: String
     public let value: String
     /// In words.
@@ -125,10 +127,11 @@ public struct MarketTermsDocument: Codable, Sendable {
 
   public let parameters: [Parameter]
   public let underlyings: [String]
-  public let custodian: String
-  public let listingAuthority: String
+  public let custodian: HashText
+  public let listingAuthority: HashText
   /// Absent while there is none.
-  public let riskManager: String?
+  public let riskManager: HashText?
+  /// Changes whose notice is running, the earliest first.
   public let notices: [MarketChangeDocument]
 
   public init(_ terms: MarketTerms, _ amendments: MarketAmendments, rules: ProtocolRules, height: Height) {

@@ -5,21 +5,23 @@ import Governance
 import Platform
 public import Primitives
 
+/// A restriction of one underlying, from protocol version 4 (docs/spec/market/controls.md).
 public struct MeasureDocument: Codable, Sendable {
   public let underlying: String
-  /// halt | reduceOnly | margin | doubtPrice
+  /// - Values: halt, reduceOnly, margin, doubtPrice
   public let kind: String
-  /// What is added to the initial margin.
+  /// What is added to the initial margin; 0 for the other kinds.
   public let raisePercent: Int
-  /// riskManager | listingAuthority | quorum
+  /// - Values: riskManager, listingAuthority, quorum
   public let source: String
-  /// The sender's own text.
+  /// The sender's own text, which may be empty. Escape it before display.
   public let reason: String
-  /// In real time. Null if it lasts until it is lifted.
-  @Nullable public var until: String?
-  /// One sentence for people.
+  /// The real time at which it lapses; an outage moves it later. Null if it lasts until it is lifted.
+  @Nullable public var until: TimeText?
+  /// One sentence for people, which may quote the reason. The wording may change.
   public private(set) var summary: String
-  /// Only in an event: imposed | confirmed | lifted | lapsed
+  /// Only in an event. A confirmed measure ends because a quorum's, just imposed, has taken its place.
+  /// - Values: imposed, confirmed, lifted, lapsed
   public private(set) var state: String?
   /// Only in an event.
   public private(set) var height: UInt64?

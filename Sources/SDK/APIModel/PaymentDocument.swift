@@ -12,13 +12,13 @@ public struct PaymentDocument: Codable, Sendable {
 
   /// The index of the action in its transaction.
   public var action: Int
-  /// The name of a `Kind`. Later releases may add others.
+  /// Such as deposit, withdrawal or transfer. Later versions may add kinds.
   public var kind: String
   /// In USD, without fees. The kind gives its direction, and it is negative only where an action can go both ways.
-  public var amount: String
+  public var amount: DecimalText
   /// The account that is credited or debited. If there is a recipient, it is the one that pays.
-  public var account: String
-  public var recipient: String?
+  public var account: HashText
+  public var recipient: HashText?
 
   public init(action: Int, kind: Kind, amount: String, account: String, recipient: String?) {
     self.action = action

@@ -9,7 +9,7 @@ public struct SurfaceStatus: Codable, Sendable {
   public var ageSeconds: Int64
   /// The open expiries that have a surface.
   public var expiries: Int
-  /// Those of them whose surface is carried (CARRY-2), whether or not it is overdue.
+  /// Those whose surface is carried (CARRY-2), whether or not it is overdue.
   public var carriedExpiries: Int
   /// Those that take no new option risk (CARRY-4).
   public var overdueExpiries: Int
@@ -26,7 +26,8 @@ public struct SurfaceStatus: Codable, Sendable {
   }
 }
 
-/// What a validator's own feeder says about its prices of one underlying. Nothing checks it, and no price depends on it.
+/// What a validator's own feeder says about its lines of the last three seconds. Nothing checks it, and no price
+/// depends on it.
 public struct FeederSources: Codable, Sendable {
   /// The venues behind the index. Null if the feeder names none.
   @Nullable public var indexSources: [String]?

@@ -12,6 +12,7 @@ public struct SafetyConcern: Codable, Sendable, Equatable {
     case standing
   }
 
+  /// blocks, proofs, prices, gateways, services or standing. A later release may add words.
   public var kind: String
   /// For people, without a capital or a full stop. The wording may change.
   public var reason: String
@@ -22,10 +23,12 @@ public struct SafetyConcern: Codable, Sendable, Equatable {
   }
 }
 
+public typealias SafetyConcerns = [SafetyConcern]
+
 /// What a step would cost the network. It is safe if there is no obstacle, whatever the warnings say.
 public struct SafetyVerdict: Codable, Sendable, Equatable {
-  public var obstacles: [SafetyConcern]
-  public var warnings: [SafetyConcern]
+  public var obstacles: SafetyConcerns
+  public var warnings: SafetyConcerns
 
   public init(obstacles: [SafetyConcern] = [], warnings: [SafetyConcern] = []) {
     self.obstacles = obstacles
@@ -33,13 +36,14 @@ public struct SafetyVerdict: Codable, Sendable, Equatable {
   }
 }
 
-/// The `safeToStop` member of `/v1/status`.
+/// Whether the other validators keep blocks, proofs and prices going without this node. It is safe if there is no
+/// obstacle.
 public struct SafeToStopDocument: Codable, Sendable {
   public var safe: Bool
   /// The first obstacle, or why it is safe.
   public var reason: String
-  public var obstacles: [SafetyConcern]
-  public var warnings: [SafetyConcern]
+  public var obstacles: SafetyConcerns
+  public var warnings: SafetyConcerns
 
   public init(_ verdict: SafetyVerdict, reasonIfSafe: String) {
     safe = verdict.obstacles.isEmpty
@@ -49,17 +53,18 @@ public struct SafeToStopDocument: Codable, Sendable {
   }
 }
 
-/// The `healing` member of `/v1/status`: whether a validator that fails would be replaced without a vote.
+/// Whether a standby could replace a validator that fails. Absent without a group key, with fewer than four validators,
+/// and while the node catches up. An observer knows only the chain's word about other nodes.
 public struct HealingDocument: Codable, Sendable {
   public struct Standby: Codable, Sendable {
     public var name: String
     public var publicKey: String
-    /// The chain's word: nominated | standby | resting | ready
+    /// The chain's word: nominated, standby, resting or ready.
     public var state: String
     /// Whether it could fill a seat now, which is so if there is no obstacle.
     public var ready: Bool
-    public var obstacles: [SafetyConcern]
-    public var warnings: [SafetyConcern]
+    public var obstacles: SafetyConcerns
+    public var warnings: SafetyConcerns
 
     public init(name: String, publicKey: String, state: String, verdict: SafetyVerdict) {
       self.name = name

@@ -26,8 +26,10 @@ public struct SealingDocument: Codable, Sendable {
 
   /// The parameter `sealing`. Orders can be sealed only while there is a `key` as well.
   public var enabled: Bool
-  @Nullable public var key: String?
-  /// Null while there is a key.
+  /// The key to seal to.
+  @Nullable public var key: HashText?
+  /// Why there is no key: notActive (protocol version 1), disabled, generating, or noGroupKey (the genesis turns key
+  /// generation off).
   @Nullable public var reason: Reason?
   /// The key's number, which rises with every renewal.
   @Nullable public var generation: UInt64?
@@ -38,7 +40,7 @@ public struct SealingDocument: Codable, Sendable {
   /// Validators that were dealt a share and have not reported its loss.
   @Nullable public var holders: Int?
   /// USD for each 256 bytes of an envelope's body.
-  public var fee: String
+  public var fee: DecimalText
   /// Minimum time between two batches.
   public var windowMilliseconds: Int64
   /// Envelopes that wait for the next batch.
@@ -46,12 +48,12 @@ public struct SealingDocument: Codable, Sendable {
   /// Whether a batch is closed and not opened yet. Nothing else executes meanwhile.
   public var locked: Bool
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
   public var proof: ProofDocument?
 }
 
-/// The `sealed` member of an envelope's receipt.
+/// Only for an envelope that was admitted to the queue, or refused as badSeal.
 public struct SealedReceiptDocument: Codable, Sendable {
   public enum State: String, Codable, Sendable {
     /// Unread, in the queue or, with a `closedHeight`, in the locked batch.
@@ -65,28 +67,31 @@ public struct SealedReceiptDocument: Codable, Sendable {
     case refused
   }
 
+  /// One of queued, opened, dropped, abandoned or refused.
   public var state: State
   @Nullable public var queuedHeight: UInt64?
+  /// Set once the envelope is in a batch. With the state queued, that batch is locked.
   @Nullable public var closedHeight: UInt64?
   @Nullable public var openedHeight: UInt64?
   /// USD that is held or was paid; 0 after a refund.
-  public var fee: String
+  public var fee: DecimalText
 }
 
-/// The `sealing` member of `/v1/status`.
+/// The state of sealed orders, as this node sees it.
 public struct SealingStatusDocument: Codable, Sendable {
   public var enabled: Bool
-  @Nullable public var key: String?
-  /// held | missing; null for a node that needs no share.
+  @Nullable public var key: HashText?
+  /// held or missing; null without a key, and on an observer.
   @Nullable public var ownShare: String?
   public var queued: Int
   public var locked: Bool
-  /// Since the locked batch closed.
+  /// Time since the locked batch closed.
   @Nullable public var lockedMilliseconds: Int64?
-  /// Transactions that wait for the locked batch to open.
+  /// Transactions that wait for the locked batch.
   public var held: Int
   /// Since this node started.
   public var batchesOpened: UInt64
+  /// Since this node started.
   public var batchesAbandoned: UInt64
 
   public init(

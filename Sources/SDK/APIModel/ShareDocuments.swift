@@ -1,16 +1,18 @@
 // The member of `/v1/status` about key shares.
 
-/// The `shares` member of `/v1/status`.
+/// Shares of the group key, as this node currently sees them.
 public struct SharesDocument: Codable, Sendable {
-  /// held | missing; null for a node that needs no share.
+  /// held or missing; null for a node that needs no share.
   @Nullable public var own: String?
-  /// Validators known to hold a share now, this one included; null where this node cannot tell.
+  /// Validators known to hold a share, this one included; null on an observer or a node that is behind.
   @Nullable public var holders: Int?
+  /// Number of shares needed for a signature.
   @Nullable public var threshold: Int?
-  /// The committee could have a spare holder, and has none.
+  /// Losing one more holder would stop certificates, or they have already stopped.
   public var noSpare: Bool
-  /// Since the newest certificate reached this node, or since its start; null without a group key.
+  /// Time since this node received its newest certificate, or since it started; null without a group key.
   @Nullable public var certificateAgeSeconds: Int64?
+  /// Blocks have become final for 10 s without a certificate.
   public var certificatesStale: Bool
 
   public init(

@@ -9,11 +9,13 @@ public struct StopWarningDocument: Codable, Sendable {
   }
 
   public var instrument: String
+  /// remains: the position is closed, and the orders go on waiting. applies: the position is new, and the orders are
+  /// older.
   public var kind: Kind
-  /// True if this happens only once the transaction's resting order has filled.
+  /// True if that happens only once the transaction's resting order has filled.
   public var onceFilled: Bool
   /// The IDs of the stop and take-profit orders, ascending.
-  public var orders: [String]
+  public var orders: [IntegerText]
   /// The same for people, with the way to cancel them.
   public var message: String
 

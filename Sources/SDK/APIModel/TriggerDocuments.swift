@@ -5,28 +5,31 @@ import Platform
 import Primitives
 
 public struct TriggerDocument: Codable, Sendable {
-  public var id: String
+  /// The id that its order will have.
+  public var id: IntegerText
   public var instrument: String
-  public var side: String
-  public var price: String
-  /// What it would place now; 0 while it waits for the order that it guards.
-  public var quantity: String
+  public var side: SideText
+  public var price: DecimalText
+  /// The quantity that it would place now; 0 until its parent order has a fill.
+  public var quantity: DecimalText
   public var timeInForce: String
   public var reduceOnly: Bool
-  /// mark or index
+  /// Either mark or index.
   public var source: String
-  /// atOrAbove or atOrBelow
+  /// Either atOrAbove or atOrBelow.
   public var when: String
-  public var level: String
-  /// True for a market stop, and otherwise left out.
+  public var level: DecimalText
+  /// Present, and true, for a market stop (REDUCE-2). Its price is a limit only if it has no position to close.
   public var market: Bool?
-  /// When a market stop has fired. It is left out until then.
-  public var firedAt: String?
-  /// The trigger that goes when this one fires.
-  @Nullable public var partner: String?
+  /// Present once a market stop has fired: the time of that, in ISO 8601. It is then still trying to trade its
+  /// quantity.
+  public var firedAt: TimeText?
+  /// The OCO trigger that is cancelled when this one fires.
+  @Nullable public var partner: IntegerText?
   /// The open order that it is linked to.
-  @Nullable public var parent: String?
-  @Nullable public var clientId: String?
+  @Nullable public var parent: IntegerText?
+  @Nullable public var clientId: IntegerText?
+  /// A number that the trader chooses to group orders.
   @Nullable public var label: UInt32?
 }
 

@@ -1,5 +1,6 @@
 // Whether an underlying can be traded now, as a node's status tells it (docs/spec/operations/monitoring.md).
 
+/// Whether an underlying can be traded now. Its prices age here even while no block comes.
 public struct UnderlyingStatus: Codable, Sendable {
   /// From best to worst.
   public enum Condition: String, Codable, Sendable, CaseIterable {
@@ -15,10 +16,11 @@ public struct UnderlyingStatus: Codable, Sendable {
   }
 
   public var name: String
+  /// It is `unknown` on a node with old prices that is starting or catching up.
   public var condition: Condition
-  /// Of the price that `condition` is about, or else of the index. Null without one.
+  /// Age of the index, or of the oldest unusable expiry's prices while the index is usable. Null without a price.
   @Nullable public var priceAgeSeconds: Int64?
-  /// Validators that have just published that price. Null on a shard.
+  /// Validators that published that price in the last three rounds. Null on a shard.
   @Nullable public var fedValidators: Int?
   /// One sentence for people, with the likely cause. Null while the underlying is open.
   @Nullable public var warning: String?

@@ -34,23 +34,24 @@ public enum ChangeStage: String, CaseIterable, Sendable {
 /// name of a newcomer, because it is made from its block alone.
 public struct ChangeOutcomeDocument: Codable, Sendable, Equatable {
   public var id: UInt64
-  /// The kind and the summary are those of `ValidatorsDocument.Change`.
+  /// The kind and the summary are those that the change had while it was pending.
+  /// - Values: add, remove, replace, replaceKey, address, data
   public var kind: String
   public var summary: String
-  /// proposal | evidence | health
+  /// - Values: proposal, evidence, health
   public var cause: String
   /// Whether a quorum or a rule had decided it.
   public var wasApproved: Bool
-  /// inForce | retrying | dropped
+  /// - Values: inForce, retrying, dropped
   public var state: String
-  /// absent | tooFewDealings | resharingFailed | withdrawn | superseded | proposerLeft | noLongerFits | keyJailed |
-  /// cannotVote. A change that is in force has none.
+  /// absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits, keyJailed or
+  /// cannotVote. Others may be added. A change that is in force has none.
   public var reason: String?
-  /// The reason and the remedy, in sentences. A change that is in force has none.
+  /// The reason and the remedy, in sentences.
   public var explanation: String?
   /// The names of those for whom the resharing waited in vain, or of the one that cannot vote.
   public var absent: [String]
-  /// The block in which it reached that state.
+  /// The block in which it reached this state.
   public var height: UInt64
 
   public init(

@@ -4,46 +4,52 @@ public struct ValidatorsDocument: Codable, Sendable {
   public struct Validator: Codable, Sendable {
     public var index: Int
     public var name: String
-    public var publicKey: String
+    public var publicKey: HashText
     public var address: String
-    /// As its operator says; empty where it does not.
+    /// Declared by the operator, like the next three fields; empty if not declared.
     public var operatorName: String
     public var network: String
     public var country: String
     public var version: String
-    /// The newest version of the protocol that its node runs; null where it is not connected.
+    /// The newest protocol version that its node supports; null if it is not connected.
     @Nullable public var protocolVersion: UInt32?
     public var state: String
     public var connected: Bool
-    /// self | good | silent | disconnected: see `Health`.
+    /// self, good, silent (no message for three seconds) or disconnected, as this node sees it.
     public var health: String
-    /// Since its last message; null for the node itself and before the first one.
+    /// Time since its last message.
     @Nullable public var silentMilliseconds: Double?
-    /// There and back, as the kernel measures it; null without a session.
+    /// The session's round-trip time, as measured by the kernel.
     @Nullable public var roundTripMilliseconds: Double?
-    /// The least to each validator, in their order, as this one measures them and tells the others; null for itself and
-    /// where nothing is known here.
+    /// The minimum round-trip times to each validator that this validator reports, in committee order; null for itself
+    /// and where unknown.
     public var pathsMilliseconds: [Double?]
-    /// It leads the present view: by rotation, or by coin once an election has named a leader.
+    /// Whether it leads the current view: by rotation, or by coin once an election has named a leader.
     public var leader: Bool
-    /// Of the latest `window` final blocks: those it proposed, and those whose certificate has its vote.
+    /// Number of the latest `window` final blocks that it proposed.
     public var proposed: Int
+    /// Number of certificates that contain its vote. A certificate contains only the votes that arrived before it was
+    /// complete.
     public var votes: Int
-    /// Whether it holds a share of the group key; where that is unknown, whether it was dealt one. Null before there is a key.
+    /// Whether it holds a share of the group key; where `shareState` is unknown, whether it was dealt one. Null before
+    /// there is a key.
     @Nullable public var share: Bool?
-    /// held | missing | unknown, by its own word to this node (SHARE-6).
+    /// held, missing or unknown (not connected, not reporting, asked on an observer, or no key yet) (SHARE-6).
     public var shareState: String
     /// As everybody computes it from final blocks (rules H1 to H7), unlike `health`.
     public var record: Record
-    /// USD that it has posted, and whether its key is barred: through a block, or for ever where there is none.
-    public var bond: String
+    /// Its bond, in USD.
+    public var bond: DecimalText
+    /// Whether its key is barred from the validator set.
     public var jailed: Bool
+    /// The last block of the ban, which from version 3 also lasts at least 12 hours; null if it is not jailed, or is
+    /// barred permanently.
     @Nullable public var jailedThrough: UInt64?
-    /// That the state remembers of its key.
+    /// Offences that the state records for its key, including lane forks.
     public var offences: Int
     /// The key that votes in place of the identity key; absent if there is none.
     public var operatorKey: String?
-    /// The key that attests deposits and payments for it (ATTEST-1); absent if there is none.
+    /// The key that attests deposits and payments for it; absent if there is none (ATTEST-1).
     public var attestationKey: String?
 
     public init(
@@ -84,22 +90,27 @@ public struct ValidatorsDocument: Codable, Sendable {
     }
   }
 
-  /// What final blocks showed of a validator in the windows that are open.
+  /// A validator's record in the current measurement windows, computed from final blocks. Unlike health, it is the same
+  /// on every node.
   public struct Record: Codable, Sendable {
-    /// leader | late | silent | absent | far
+    /// - Values: leader, late, silent, absent, far
     public var faults: [String]
-    /// Those for which it loses its place.
+    /// The faults that count towards replacement.
+    /// - Values: late, silent, absent, far
     public var counted: [String]
-    /// Views of its own that became final blocks, and those that were skipped.
+    /// Views that it led and that produced final blocks.
     public var led: UInt32
+    /// Views that it led and that were skipped.
     public var missed: UInt32
-    /// Validators that found it late in this epoch.
+    /// Validators that reported it late in this epoch.
     public var foundLateBy: Int
-    /// Epochs in a row in which nothing of its lane was ordered.
+    /// Consecutive epochs in which nothing from its lane was ordered.
     public var silentEpochs: UInt32
-    /// Rounds of an index, those without its price, and those in which that was far from the median.
+    /// Number of index rounds.
     public var rounds: UInt32
+    /// Index rounds without a price from it.
     public var absent: UInt32
+    /// Rounds in which its price was an outlier.
     public var far: UInt32
 
     public init(
@@ -118,30 +129,31 @@ public struct ValidatorsDocument: Codable, Sendable {
     }
   }
 
-  /// Somebody who may take a validator's place (rules H7 to H10).
+  /// A node that may take a validator's seat (rules H7 to H10).
   public struct Standby: Codable, Sendable {
     public var name: String
-    public var publicKey: String
+    public var publicKey: HashText
     public var address: String
-    /// nominated | standby | resting | ready
+    /// - Values: nominated, standby, resting, ready
     public var state: String
     public var nominations: Int
-    /// Epochs before it may say that it is ready.
+    /// Epochs of cooldown before it can declare itself ready.
     public var restEpochs: UInt32
-    /// How often it was put on standby, and how often shares could not be made with it.
+    /// Number of times it was demoted to standby.
     public var removals: UInt32
+    /// Number of resharings with it that failed.
     public var failures: UInt32
-    /// The place that it left is empty.
+    /// Whether the seat that it left is vacant.
     public var leavesSeat: Bool
     /// The key that votes in place of the identity key; absent if there is none.
     public var operatorKey: String?
-    /// The key that will attest deposits and payments for it (ATTEST-1); absent if there is none.
+    /// The key that will attest deposits and payments for it; absent if there is none (ATTEST-1).
     public var attestationKey: String?
-    /// As its operator says, and empty where it does not.
+    /// Declared by the operator, like the next two fields; empty if not declared.
     public var operatorName: String
     public var network: String
     public var country: String
-    /// A sentence that says why it cannot take another operator's seat (HEAL-2); absent if it can.
+    /// A sentence that says why healing would give it no seat of another operator; absent if it would (HEAL-2).
     public var restriction: String?
 
     public init(
@@ -166,32 +178,36 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// A change of the set that is not in force yet.
   public struct Change: Codable, Sendable {
     public var id: UInt64
-    /// add | remove | replace | replaceKey | operatorKey | address | data | upgrade | parameter | settings | underlying | role | payment
-    /// | measure | correction
+    /// - Values: add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings,
+    ///   underlying, role, payment, measure, correction
     public var kind: String
     public var summary: String
     public var values: [ChangedValue]
-    /// Names of validators.
+    /// Name of a validator.
     public var proposer: String
     public var approvals: [String]
     public var needed: Int
-    /// open | approved | scheduled | ready
+    /// - Values: open, approved, scheduled, ready
     public var state: String
-    /// What has to happen before it goes on, as a sentence.
+    /// A sentence that says what the change is waiting for and, as far as this node knows, why a member has not
+    /// answered.
     public var waitsFor: String
     public var proposedAt: UInt64
     @Nullable public var approvedAt: UInt64?
     @Nullable public var scheduledAt: UInt64?
-    /// Key generations for it that failed and count against it (CHANGE-5). It is dropped at the latest when they reach
-    /// `attemptsAllowed`.
+    /// Number of failed key generations for this change (CHANGE-5). It is dropped after the third or, with seven or
+    /// more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not
+    /// count.
     public var failures: UInt32
-    /// What it waits for, as one of the words of `ChangeStage`.
+    /// What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch
+    /// before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and
+    /// sealedBatch, or epoch before version 5. Others may be added.
     public var stage: String
     /// The names of those who hold it up. A newcomer has its proposed name.
     public var awaited: [String]
-    /// Absent for a change that is not one of the committee.
+    /// The failures after which it is dropped at the latest. Only for a change of the committee.
     public var attemptsAllowed: UInt32?
-    /// proposal | evidence | health
+    /// - Values: proposal, evidence, health
     public var cause: String
 
     public init(
@@ -224,12 +240,12 @@ public struct ValidatorsDocument: Codable, Sendable {
   public struct Keys: Codable, Sendable {
     @Nullable public var epoch: UInt64?
     @Nullable public var groupKey: String?
-    /// Shares that make a signature.
+    /// Number of shares needed for a signature.
     @Nullable public var threshold: Int?
     public var holders: Int
-    /// Epoch for which new shares are being made; null while none are.
+    /// The epoch for which new shares are being generated.
     @Nullable public var generating: UInt64?
-    /// New shares are there, and sign from the next epoch on, or from the hand-over to a new set.
+    /// New shares are ready and will sign from the next epoch, or from the hand-over to a new set.
     public var pending: Bool
     public var failuresInARow: UInt32
     /// Blocks of an epoch; 0 where there is no group key.
@@ -251,29 +267,32 @@ public struct ValidatorsDocument: Codable, Sendable {
   }
 
   public var validators: [Validator]
-  /// Those who stand by, ascending by key.
+  /// The standby validators.
   public var standbys: [Standby]
-  /// Number of this set: it counts changes of who decides.
+  /// The number of this validator set, which counts committee changes.
   public var epoch: UInt64
+  /// Changes that are not yet in force, in the order of their proposal.
   public var changes: [Change]
-  /// What became of the latest changes of the committee, oldest first (CHANGE-6). Absent before protocol version 5.
+  /// What became of the latest changes of the committee, oldest first: at most 16 approved ones and 16 others
+  /// (CHANGE-6). Absent before protocol version 5.
   public var outcomes: [ChangeOutcomeDocument]?
   /// The declared operators that have several seats, and more than `faulty`.
   public var concentratedOperators: [OperatorSeatsDocument]
-  /// The version of the protocol that every node needs: the one in force, or that of a decided upgrade.
+  /// The protocol version that every node needs: the one in force, or that of an approved upgrade.
   public var neededProtocolVersion: UInt32
   public var view: UInt64
   public var quorum: Int
   public var fastQuorum: Int
+  /// Number of Byzantine validators tolerated (f).
   public var faulty: Int
-  /// That may be slow or down while the fast path works.
+  /// Number of slow or offline validators that the fast path tolerates (p).
   public var slow: Int
   public var keys: Keys
-  /// Final blocks behind `proposed` and `votes`, since start, of this set and at most 500.
+  /// Number of recent final blocks that `proposed` and `votes` cover, at most 500.
   public var window: Int
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(
     validators: [Validator], standbys: [Standby], epoch: UInt64, changes: [Change], neededProtocolVersion: UInt32,

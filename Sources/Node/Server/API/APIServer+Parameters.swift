@@ -21,18 +21,21 @@ public struct ParametersDocument: Codable, Sendable {
 
   public struct Activation: Codable, Sendable {
     public var version: UInt32
+    /// The block that migrated the state.
     public var height: UInt64
+    /// The first committee that runs the version.
     public var committee: UInt64
   }
 
   public var protocolVersion: UInt32
-  /// Empty under version 1.
+  /// Empty under protocol version 1.
   public var parameters: [Parameter]
+  /// The versions after 1, oldest first.
   public var activations: [Activation]
   public var market: MarketTermsDocument
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 }
 
 extension APIServer {

@@ -21,19 +21,23 @@ public struct RefusalDocument: Codable, Sendable {
     public var isOwn: Bool
   }
 
-  /// As in a receipt, "notActive" before an upgrade, "notConnected" or "notSynced" for the node of a new key, or
-  /// one of SERVICE-3 on a shard; null where nothing stands in the way.
+  /// A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the
+  /// node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed
+  /// addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the
+  /// action would be accepted (SERVICE-3).
   @Nullable public var code: String?
   @Nullable public var message: String?
   /// What is proposed or approved.
   public var change: ChangeForecastDocument?
-  /// GUARD-2, for a change that moves a seat. The chain does not enforce it, so it is no part of `code`.
+  /// For a change that moves a seat: what it would cost in blocks, proofs, prices and gateways (GUARD-2). The chain
+  /// does not enforce this, so it is no part of code.
   public var safety: SafetyVerdict?
-  /// Only for a proposal. The approved ones come first, and then the oldest.
+  /// For a proposal: the pending changes that ask for the same, the approved ones first, and then the oldest. Empty for
+  /// a payment or a correction.
   public var equalChanges: [EqualChange]?
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 }
 
 extension APIServer {

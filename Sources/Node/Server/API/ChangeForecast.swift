@@ -12,30 +12,30 @@ import Replica
 
 public struct ChangeForecastDocument: Codable, Sendable {
   public struct Shortfall: Codable, Sendable {
-    public let account: String
-    public let equity: String
-    public let initial: String
-    public let maintenance: String
-    public let newInitial: String
-    public let newMaintenance: String
+    public let account: HashText
+    public let equity: DecimalText
+    public let initial: DecimalText
+    public let maintenance: DecimalText
+    public let newInitial: DecimalText
+    public let newMaintenance: DecimalText
   }
 
-  /// Who would lack margin at present prices.
+  /// Who would lack margin at present prices, with this change and all that are announced.
   public struct Impact: Codable, Sendable {
     public let belowInitial: Int
     public let belowMaintenance: Int
-    /// The first 100, those furthest below their maintenance margin first.
+    /// At most 100, those furthest below their maintenance margin first.
     public let accounts: [Shortfall]
-    /// Private books whose member's share would no longer be covered.
+    /// Books whose member's share would no longer be covered.
     public let privateBooks: [Int]
   }
 
   public let kind: String
   public let summary: String
   public let values: [ChangedValue]
-  /// GOV-2: from its approval until it applies. Only for market parameters.
+  /// Only for market parameters: from the approval until they apply (GOV-2).
   public let noticeSeconds: Int64?
-  /// Only for market parameters, and on request.
+  /// Only for valid market parameters, with impact=true.
   public var impact: Impact?
 }
 

@@ -15,21 +15,24 @@ struct AccountPage: Sendable {
 
 package struct AccountListDocument: Codable {
   package struct Row: Codable {
-    package let account: String
+    package let account: HashText
     package let address: String
-    package let balance: String
-    package let equity: String
-    package let initial: String
-    package let maintenance: String
-    package let excess: String
-    @Nullable package var marginUse: String?
+    package let balance: DecimalText
+    package let equity: DecimalText
+    package let initial: DecimalText
+    package let maintenance: DecimalText
+    package let excess: DecimalText
+    /// Initial margin divided by equity, as a decimal. Null if the account is short of margin and has no equity.
+    @Nullable package var marginUse: DecimalText?
   }
 
   package let accounts: [Row]
+  /// Each account was read at one height, from this one to height.
   package let fromHeight: UInt64
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
+  /// The cursor of the next page; null on the last.
   @Nullable package var next: String?
 
   init(_ page: AccountPage) {

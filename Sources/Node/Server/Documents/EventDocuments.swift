@@ -7,50 +7,51 @@ import Node
 import Primitives
 import SealQueue
 
-/// One account's side of an event.
+/// One account's side of an event. Fields that do not apply to its type are omitted.
 public struct EventDocument: Codable, Sendable {
   public var height: UInt64
   /// Block time.
-  public var time: String
-  /// Of the event in the chain; a trade has two entries with one sequence, its sides.
+  public var time: TimeText
+  /// The event's sequence number in the chain. Both sides of a trade have the same.
   public var sequence: UInt64
-  /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
-  /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn | marketChange |
-  /// measure | validatorChange | sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind
-  /// of `InterchainEvent`
+  /// deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain,
+  /// waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, `outageAddOn`, `marketChange`, measure,
+  /// `validatorChange`, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, `privateBook`, or an event of
+  /// a swap, link or shard (docs/spec/operations/http.md).
   public var type: String
-  public var account: String
+  public var account: HashText
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
-  public var counterparty: String?
+  public var counterparty: HashText?
   public var instrument: String?
-  /// Bought, or with a minus sold. Of a settlement, the position that it ends.
-  public var quantity: String?
+  /// Positive if bought, negative if sold. For a settlement, the position that it ends.
+  public var quantity: DecimalText?
   /// For one contract; of a settlement, of the underlying.
-  public var price: String?
-  /// What the account received, or with a minus paid, the fee not included: amounts less fees add up to the change of its
-  /// balance. A trade of futures pays nothing; what closing them pays is an entry of its own, `gain`.
-  public var amount: String?
-  public var fee: String?
+  public var price: DecimalText?
+  /// Positive if received, negative if paid, excluding the fee. Omitted for a futures trade, whose realised P&L is a
+  /// `gain` event.
+  public var amount: DecimalText?
+  public var fee: DecimalText?
   public var trade: UInt64?
-  public var order: String?
-  /// taker | maker
+  public var order: IntegerText?
+  /// Either taker or maker.
   public var role: String?
-  /// The combo whose leg it is, or "negotiated" for a trade on a firm quote; the house's own account that a transfer is with, such
-  /// as insurance; or what else tells entries of one type apart.
+  /// Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in
+  /// a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an
+  /// offence and its penalty, the state of an envelope or a change, or the kind of a private book's event.
   public var detail: String?
-  /// Of a change of the outage add-on, whose `account` is the house's external one.
+  /// Only for that type, whose account is the house's external one.
   public var outageAddOn: OutageAddOnDocument?
-  /// Of a quorum's change of the market, with the same `account`.
+  /// Only for that type, whose account is the house's external one.
   public var marketChange: MarketChangeDocument?
-  /// Of the start or end of a measure, with the same `account`.
+  /// Only for the type measure.
   public var measure: MeasureDocument?
-  /// Of the outcome of a change of the validators, with the same `account`.
+  /// Only for that type, whose account is the house's external one.
   public var validatorChange: ChangeOutcomeDocument?
-  /// Of an event of sealed orders. That of a whole batch has the account that holds the fees.
+  /// Only for the events of sealed orders. Those of a whole batch have the account that holds the fees.
   public var seal: SealEventDocument?
-  /// Of an event of a swap, link or shard. One that concerns no user has the escrow account.
+  /// Only for the events of swaps, links and shards. One that concerns no user has the escrow account.
   public var interchain: InterchainEventDocument?
-  /// Of an event of a private book. One that concerns no user has the pool's account.
+  /// Only for the events of private books. One that concerns no user has the pool's account.
   public var privateBook: PrivateBookEventDocument?
 }
 
@@ -58,16 +59,17 @@ public struct EventsDocument: Codable, Sendable {
   public var events: [EventDocument]
   /// Heights that were looked at.
   public var from: UInt64
+  /// The last height scanned.
   public var to: UInt64
-  /// Where to go on; null at the end of what was asked for.
+  /// The height for the next page; null at the end of the requested range.
   @Nullable public var next: UInt64?
-  /// The oldest and the newest height of this ledger.
+  /// The oldest height in this ledger.
   public var first: UInt64
   public var head: UInt64
   /// Of the state after `head`.
-  public var stateRoot: String
+  public var stateRoot: HashText
   /// Always "local": it is read from this node's own ledger.
-  public var consistency: String
+  public var consistency: ConsistencyText
 }
 
 /// Makes documents of one block's events.

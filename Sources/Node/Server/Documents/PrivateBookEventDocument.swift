@@ -4,7 +4,8 @@ public import APIModel
 import Clearing
 import Primitives
 
-/// It explains a movement of cash or positions, which has events of its own.
+/// An event of a private book (docs/spec/operations/http.md). The cash and positions that it moves have events of their
+/// own.
 public struct PrivateBookEventDocument: Codable, Sendable {
   /// The type of all of these events; `kind` tells them apart.
   static let type: String = "privateBook"
@@ -15,8 +16,9 @@ public struct PrivateBookEventDocument: Codable, Sendable {
   public var seat: UInt32
   /// Of the sheet, batch or term, or the reason for a closure, depending on the kind.
   public var number: UInt64
-  @Nullable public var account: String?
-  public var amount: String
+  @Nullable public var account: HashText?
+  public var amount: DecimalText
+  /// A rejection code.
   @Nullable public var reason: String?
 
   init(_ event: PrivateBookEvent, height: Height) {

@@ -1,26 +1,28 @@
 // The events of sealed orders, in one form for streams and for the ledger's history.
 
-import APIModel
+public import APIModel
 import Clearing
 import Primitives
 import SealQueue
 
+/// sealQueued and sealResolved have transaction, account and fee, and sealResolved also refund and state. sealClosed,
+/// sealOpened and sealAbandoned have envelopes and `closedHeight`, and sealClosed also key.
 public struct SealEventDocument: Codable, Sendable {
   public var height: UInt64
   /// Of sealQueued and sealResolved.
-  public var transaction: String?
-  public var account: String?
+  public var transaction: HashText?
+  public var account: HashText?
   /// USD held at sealQueued, and finally paid at sealResolved.
-  public var fee: String?
+  public var fee: DecimalText?
   /// Of sealResolved.
-  public var refund: String?
-  /// opened | dropped | abandoned | refused
+  public var refund: DecimalText?
+  /// One of opened, dropped, abandoned or refused.
   public var state: String?
   /// Of sealClosed, sealOpened and sealAbandoned.
   public var envelopes: UInt32?
   public var closedHeight: UInt64?
   /// Of sealClosed.
-  public var key: String?
+  public var key: HashText?
 
   /// The event's name and its document; nil for an event of another kind.
   static func named(_ kind: EventKind, height: Height) -> (name: String, document: SealEventDocument)? {

@@ -1,32 +1,41 @@
 // The JSON documents that are the data of stream events.
 
-import APIModel
+public import APIModel
 import Clearing
 import Primitives
 
 /// Every order of a book, in a snapshot.
 struct OrdersEventDocument: Codable, Sendable {
   var height: UInt64
+  /// In a snapshot, one book with all its orders. Otherwise, the books that the block changed, with the orders that it
+  /// touched.
   var books: [OrderBookDocument]
 }
 
 struct PriceEventDocument: Codable, Sendable {
   var underlying: String
   /// Null for the index.
-  @Nullable var expiry: String?
+  @Nullable var expiry: TimeText?
   var round: UInt64
-  var price: String
+  var price: DecimalText
   var height: UInt64
 }
 
+/// A listing, or a change of an option's or future's own state.
 struct InstrumentEventDocument: Encodable, Sendable {
   var instrument: String
   var underlying: String
-  var expiry: String
+  var expiry: TimeText
   var kind: String
-  @Nullable var strike: String?
-  /// "listed", or the new state of its record.
+  @Nullable var strike: DecimalText?
+  /// listed, or the new state. settling means expired.
   var state: String
+  var height: UInt64
+}
+
+/// The measures in force. It follows the last `instrumentSnapshot`.
+struct MeasureSnapshotDocument: Codable, Sendable {
+  var measures: [MeasureDocument]
   var height: UInt64
 }
 
@@ -34,44 +43,48 @@ struct CertificateEventDocument: Codable, Sendable {
   var height: UInt64
   var view: UInt64
   var epoch: UInt64
-  var headerHash: String
-  var stateRoot: String
-  var signature: String
+  var headerHash: HashText
+  var stateRoot: HashText
+  /// The group signature, 64 bytes in hexadecimal.
+  var signature: HexText
 }
 
 struct BlockEventDocument: Codable, Sendable {
   var height: UInt64
-  var hash: String
-  var stateRoot: String
+  var hash: HashText
+  var stateRoot: HashText
   var view: UInt64
   var leaderBy: LeaderChoice
+  /// Number of transactions.
   var transactions: Int
-  var timestamp: String
+  var timestamp: TimeText
 }
 
 struct SettlementEventDocument: Codable, Sendable {
   var underlying: String
-  var expiry: String
-  var price: String
+  var expiry: TimeText
+  var price: DecimalText
   var positions: UInt32
-  /// What the accounts that gained received, together.
-  var paid: String
+  /// The total paid to the accounts that gained.
+  var paid: DecimalText
   var height: UInt64
 }
 
 struct MarginCallEventDocument: Codable, Sendable {
-  var account: String
-  var equity: String
-  var maintenance: String
+  var account: HashText
+  var equity: DecimalText
+  var maintenance: DecimalText
   var height: UInt64
 }
 
 /// DSR-8: the rate in force or the announced one has changed.
 public struct OutageAddOnDocument: Codable, Sendable {
   public var underlying: String
+  /// The rate in force, in ppm of the value of an account's net delta.
   public var addOnPpm: Int64
+  /// The rate announced for `nextAt`. A stressed market cancels a rise.
   public var nextAddOnPpm: Int64
-  public var nextAt: String
+  public var nextAt: TimeText
   public var height: UInt64
 }
 
@@ -79,18 +92,19 @@ struct LiquidationEventDocument: Codable, Sendable {
   struct Price: Codable, Sendable {
     var underlying: String
     /// Null for the index.
-    @Nullable var expiry: String?
+    @Nullable var expiry: TimeText?
     var round: UInt64
-    var time: String
-    var price: String
+    var time: TimeText
+    var price: DecimalText
   }
 
-  var account: String
+  var account: HashText
+  /// One of book, auction, backstop, insolvent, tearUp or debt.
   var stage: String
-  var equity: String
-  var maintenance: String
-  var reward: String
-  /// Height whose state holds the prices that it was decided on.
+  var equity: DecimalText
+  var maintenance: DecimalText
+  var reward: DecimalText
+  /// Height whose certified state holds the prices.
   var priceHeight: UInt64
   var prices: [Price]
   var height: UInt64
@@ -113,19 +127,20 @@ struct LiquidationEventDocument: Codable, Sendable {
 }
 
 struct LiquidationEndedEventDocument: Codable, Sendable {
-  var account: String
+  var account: HashText
   var height: UInt64
 }
 
 /// The end of a transfer of positions; those that moved stand before it.
 struct PositionsTransferredEventDocument: Codable, Sendable {
-  var from: String
-  var to: String
+  var from: HashText
+  var to: HashText
+  /// Number of positions moved. They are in the preceding events.
   var positions: UInt32
-  /// From `from` to `to`; negative the other way.
-  var cash: String
-  var fromFee: String
-  var toFee: String
+  /// Cash paid by `from` to `to`; negative for the opposite direction.
+  var cash: DecimalText
+  var fromFee: DecimalText
+  var toFee: DecimalText
   var height: UInt64
 
   init(_ transfer: PositionTransferEvent, height: Height) {
@@ -140,22 +155,23 @@ struct PositionsTransferredEventDocument: Codable, Sendable {
 }
 
 struct PositionMovedEventDocument: Codable, Sendable {
-  var from: String
-  var to: String
+  var from: HashText
+  var to: HashText
   var instrument: String
   /// What the receiver got: negative for a short position.
-  var quantity: String
-  var price: String
-  /// What the receiver's average price is made from, signed as `quantity`: price times quantity, or between accounts of one
-  /// owner what was paid when it was opened.
-  var entry: String
+  var quantity: DecimalText
+  var price: DecimalText
+  /// The cost basis for the receiver's average price, with the sign of `quantity`: price times `quantity` or, between
+  /// one owner's accounts, the original cost.
+  var entry: DecimalText
   var height: UInt64
 }
 
 struct WaterfallEventDocument: Codable, Sendable {
-  var debtor: String
+  var debtor: HashText
+  /// The waterfall layer, 2 to 8 (LIQ-9).
   var layer: UInt8
-  var payer: String
-  var amount: String
+  var payer: HashText
+  var amount: DecimalText
   var height: UInt64
 }

@@ -6,22 +6,26 @@ import Primitives
 
 package struct TradesDocument: Codable, Sendable {
   package let trades: [TradeDocument]
+  /// The cursor of the next, older page; null on the last. A page can be short or empty and still have one.
   @Nullable package var next: String?
-  /// Only on a page from the index.
+  /// Only on a page from the history index.
   package let coverage: CoverageDocument?
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
 }
 
 package struct CandleDocument: Codable, Sendable {
-  package let time: String
-  package let open: String
-  package let high: String
-  package let low: String
-  package let close: String
-  package let volume: String
-  package let turnover: String
+  /// The start of the interval.
+  package let time: TimeText
+  package let open: DecimalText
+  package let high: DecimalText
+  package let low: DecimalText
+  package let close: DecimalText
+  /// Contracts; 0 for an index.
+  package let volume: DecimalText
+  /// The sum of price times quantity, in USD.
+  package let turnover: DecimalText
   package let trades: Int64
 
   init(_ candle: Candle) {
@@ -31,44 +35,58 @@ package struct CandleDocument: Codable, Sendable {
   }
 }
 
+/// It includes every block up to height, and may include later ones.
 package struct CandlesDocument: Codable, Sendable {
   package let name: String
   package let interval: String
   package let candles: [CandleDocument]
+  /// The cursor of the next, older page; null on the last.
   @Nullable package var next: String?
   package let coverage: CoverageDocument
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
 }
 
+/// It includes every block up to height, and may include later ones.
 package struct TickerDocument: Codable, Sendable {
   package let name: String
-  package let from: String
-  package let time: String
-  @Nullable package var open: String?
-  @Nullable package var high: String?
-  @Nullable package var low: String?
-  @Nullable package var last: String?
-  @Nullable package var change: String?
-  package let volume: String
-  package let turnover: String
+  /// The first whole minute of the 24 hours.
+  package let from: TimeText
+  /// The time of the latest block.
+  package let time: TimeText
+  /// Null without a trade or price in the period, as are high, low and change.
+  @Nullable package var open: DecimalText?
+  @Nullable package var high: DecimalText?
+  @Nullable package var low: DecimalText?
+  /// The latest price, however old.
+  @Nullable package var last: DecimalText?
+  /// last minus open.
+  @Nullable package var change: DecimalText?
+  /// Contracts; 0 for an index.
+  package let volume: DecimalText
+  /// The sum of price times quantity, in USD.
+  package let turnover: DecimalText
   package let trades: Int64
-  @Nullable package var bestBid: String?
-  @Nullable package var bestAsk: String?
-  @Nullable package var markPrice: String?
+  /// Null unless it is a listed instrument, as are `bestAsk` and `markPrice`.
+  @Nullable package var bestBid: DecimalText?
+  @Nullable package var bestAsk: DecimalText?
+  @Nullable package var markPrice: DecimalText?
   package let coverage: CoverageDocument
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
 }
 
 package struct SettlementPriceDocument: Codable, Sendable {
-  package let expiry: String
-  package let price: String
+  package let expiry: TimeText
+  /// Of the underlying.
+  package let price: DecimalText
+  /// How many positions were paid out.
   package let positions: UInt32
   package let height: UInt64
-  package let time: String
+  /// The time of that block.
+  package let time: TimeText
 
   init(_ settled: SettlementPrice) {
     (expiry, price, positions) = (ISO8601.format(settled.expiry), money(settled.price), settled.positions)
@@ -76,12 +94,14 @@ package struct SettlementPriceDocument: Codable, Sendable {
   }
 }
 
+/// It includes every block up to height, and may include later ones.
 package struct SettlementsDocument: Codable, Sendable {
   package let underlying: String
   package let settlements: [SettlementPriceDocument]
+  /// The cursor of the next, older page; null on the last.
   @Nullable package var next: String?
   package let coverage: CoverageDocument
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
 }

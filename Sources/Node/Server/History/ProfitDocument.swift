@@ -6,50 +6,59 @@ import History
 import Ledger
 import Primitives
 
+/// P&L at exactly this height.
 package struct ProfitDocument: Codable, Sendable {
+  /// P&L in one instrument.
   package struct Position: Codable, Sendable {
     package let instrument: String
-    package let quantity: String
+    package let quantity: DecimalText
     /// Null, like the mark, for a closed position.
-    @Nullable package var averagePrice: String?
-    @Nullable package var markPrice: String?
-    package let realised: String
-    package let unrealised: String
-    package let fees: String
-    package let net: String
+    @Nullable package var averagePrice: DecimalText?
+    @Nullable package var markPrice: DecimalText?
+    /// Before fees.
+    package let realised: DecimalText
+    package let unrealised: DecimalText
+    package let fees: DecimalText
+    /// Realised plus unrealised, less fees.
+    package let net: DecimalText
   }
 
+  /// Over all positions, on every page. The fees include those of position transfers and sealed orders.
   package struct Totals: Codable, Sendable {
-    package let realised: String
-    package let unrealised: String
-    package let fees: String
-    package let liquidation: String
-    package let net: String
+    /// Before fees.
+    package let realised: DecimalText
+    package let unrealised: DecimalText
+    package let fees: DecimalText
+    /// Liquidation fees and rewards, and losses from defaults and slashing; negative for a loss.
+    package let liquidation: DecimalText
+    /// Realised plus unrealised plus liquidation, less fees.
+    package let net: DecimalText
   }
 
-  /// With `totals.net`, the first four add up to `equity`.
+  /// Opening, deposits, transfers, collateral and the net P&L add up to `equity`.
   package struct Reconciliation: Codable, Sendable {
-    package let opening: String
-    package let deposits: String
-    package let transfers: String
-    package let collateral: String
+    package let opening: DecimalText
+    package let deposits: DecimalText
+    package let transfers: DecimalText
+    package let collateral: DecimalText
     /// Cash and positions at their marks. The margin of a collateralised account counts only its cash.
-    package let equity: String
-    package let cash: String
+    package let equity: DecimalText
+    package let cash: DecimalText
   }
 
   private static let closedPositionsMax: Int = 500
 
-  package let account: String
+  package let account: HashText
   /// The open positions, on the first page, and then closed ones.
   package let positions: [Position]
+  /// The cursor of the next page; null on the last.
   @Nullable package var next: String?
   package let totals: Totals
   package let reconciliation: Reconciliation
   package let coverage: CoverageDocument
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
 
   /// `reader` must be at the height of `view`. `cursor` is the first closed position of a later page.
   init(

@@ -1,21 +1,27 @@
 // The part of the reliability report that only an observer has: for how long it could not serve its clients (DSR-11).
 
+public import APIModel
 import Primitives
 import Reliability
 
 extension ReliabilityDocument {
+  /// The time for which an observer could not serve. It is absent on a validator, and until the observer has first
+  /// served.
   public struct Downtime: Codable, Sendable {
     /// 1h or 24h.
     public var name: String
-    /// The seconds of that window for which the observer has a record.
+    /// How much of the window the observer has a record of.
     public var recordedSeconds: Int
-    /// The sum of the next three.
+    /// The sum of the three causes.
     public var seconds: Int
+    /// The node was not running.
     public var stoppedSeconds: Int
+    /// The process was paused, suspended or blocked.
     public var pausedSeconds: Int
+    /// It had no peer, was catching up, or saw no final blocks.
     public var cutOffSeconds: Int
-    /// From 0 to 1 as a decimal string, rounded down.
-    public var availableShare: String
+    /// The share of the recorded seconds without downtime, from 0 to 1, rounded down.
+    public var availableShare: DecimalText
 
     /// Nil before the observer has first served.
     init?(_ log: ProbeLog, period: ReliabilityPeriod) {

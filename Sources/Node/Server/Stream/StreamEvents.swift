@@ -135,8 +135,8 @@ struct StreamEvents: Sendable {
   }
 
   private func snapshot(_ measures: [ActiveMeasure], height: Height) -> [UInt8] {
-    let list = measures.map { Self.json(MeasureDocument($0, underlyings: underlyings)) }
-    return Self.text("measureSnapshot", Self.json("{\"height\":\(height),\"measures\":[", list, "]}"))
+    let list = measures.map { MeasureDocument($0, underlyings: underlyings) }
+    return Self.text("measureSnapshot", Self.json(MeasureSnapshotDocument(measures: list, height: height)))
   }
 
   private func snapshot(_ book: BookView, height: Height) -> [UInt8] {

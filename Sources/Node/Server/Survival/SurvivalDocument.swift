@@ -6,52 +6,64 @@ import Glibc
 import Primitives
 import Survival
 
-/// Amounts, probabilities and moves are decimal strings. Moves are natural logarithms of the price ratio.
+/// The chance that an account survives until it can react. Moves are natural logarithms of the price ratio.
 package struct SurvivalDocument: Codable, Sendable {
   package struct Figure: Codable, Sendable {
     package struct Underlying: Codable, Sendable {
       package let underlying: String
-      @Nullable package var moveUp: String?
-      @Nullable package var moveDown: String?
-      /// The index after each move.
-      @Nullable package var indexUp: String?
-      @Nullable package var indexDown: String?
+      @Nullable package var moveUp: DecimalText?
+      @Nullable package var moveDown: DecimalText?
+      /// The index after `moveUp`.
+      @Nullable package var indexUp: DecimalText?
+      /// The index after `moveDown`.
+      @Nullable package var indexDown: DecimalText?
     }
 
-    package let buffer: String
-    @Nullable package var moveUp: String?
-    @Nullable package var moveDown: String?
-    /// Of survival, rounded down.
-    package let probability: String
-    package let stressed: String
+    /// Equity above the level, in USD; negative if it is below already.
+    package let buffer: DecimalText
+    /// The nearest log move that exhausts the buffer; null if none does up to +900 %.
+    @Nullable package var moveUp: DecimalText?
+    /// The same downwards, not positive; null if none does down to -99 %.
+    @Nullable package var moveDown: DecimalText?
+    /// Of survival, rounded down to twelve places.
+    package let probability: DecimalText
+    /// The same at three times the volatility, after the worse volatility shock.
+    package let stressed: DecimalText
+    /// The moves that exhaust each underlying's share of the buffer.
     package let underlyings: [Underlying]
   }
 
   package struct Market: Codable, Sendable {
     package let underlying: String
-    package let index: String
-    package let volatility: String
+    package let index: DecimalText
+    /// The larger of implied and realised, annualised.
+    package let volatility: DecimalText
     package let priceAgeMilliseconds: Int64
   }
 
   package struct Latency: Codable, Sendable {
+    /// The last day's probes; else the node's latest orders; else one second.
+    /// - Values: probes, orders, assumed
     package let source: String
     package let samples: Int
     package let p50Milliseconds: Double
     package let maxMilliseconds: Double
   }
 
-  package let account: String
+  package let account: HashText
   package let reactionMilliseconds: Int64
+  /// Equity stays at or above the maintenance margin until a hedge is final.
   @Nullable package var hedge: Figure?
+  /// Equity stays at or above zero until a liquidation has run all its stages.
   @Nullable package var liquidation: Figure?
-  /// Why a figure is null.
+  /// Why a figure is null: stale prices, or a network that does not liquidate.
   @Nullable package var reason: String?
+  /// Empty if prices are stale or cannot hurt the account.
   package var markets: [Market] = []
   package let latency: Latency
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
 
   init(
     _ result: Result<SurvivalEstimate, StalePrices>, account: AccountID, reaction: Int64, latency: SurvivalLatency,

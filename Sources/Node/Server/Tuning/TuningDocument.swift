@@ -11,23 +11,29 @@ import Tuning
 package struct TuningDocument: Codable, Sendable {
   package struct Model: Codable, Sendable {
     package let name: String
-    /// shipped | file
+    /// - Values: shipped, file
     package let source: String
+    /// BLAKE2b-256 of the model's canonical text.
     package let digest: String
     package let profiles: Int
     package let depth: Int
+    /// One profile, without guards.
     package let fixed: Bool
   }
 
   package struct Settings: Codable, Sendable {
+    /// 0 is the heuristic.
     package let number: Int
-    /// Exactly one of these two is null.
+    /// Of the measured delay; null if the timeout is constant.
     @Nullable package var timeoutPercent: Int64?
+    /// The constant that replaces the measured delay; otherwise null.
     @Nullable package var timeoutMicroseconds: Int64?
-    /// Null where it follows the lane's ordering latency.
+    /// Null if it follows the lane's ordering latency.
     @Nullable package var batchDelayMicroseconds: Int64?
+    /// Whether a batch always waits out its delay.
     package let holdsBatches: Bool
     package let batchBytes: Int
+    /// The minimum block interval in force: the larger of the profile's pause and `consensus.minimum_block_interval`.
     package let pauseMicroseconds: Int64
     package let expeditesPrices: Bool
 
@@ -44,7 +50,9 @@ package struct TuningDocument: Codable, Sendable {
   }
 
   package struct Guard: Codable, Sendable {
+    /// - Values: warmingUp, outOfRange, nullifiedViews
     package let reason: String
+    /// The feature that left its training range.
     @Nullable package var feature: String?
     @Nullable package var remainingSeconds: Int64?
 
@@ -55,16 +63,27 @@ package struct TuningDocument: Codable, Sendable {
     }
   }
 
-  /// What is in force: heuristic | learned | online.
+  /// What is in force. A node whose model cannot be used reports heuristic.
+  /// - Values: heuristic, learned, online
   package let mode: String
+  /// Why the configured model is not in use.
   @Nullable package var warning: String?
+  /// Null in heuristic mode.
   @Nullable package var model: Model?
   package let profile: Settings
-  /// Null on an observer, and during a validator's first second.
+  /// Measured in both modes. Null on an observer, and during a validator's first second. `transactions` and `bytes` are
+  /// per second on the whole network, and `localTransactions` per second at this validator. `roundTrip` until a quorum
+  /// has answered, its interquartile range `roundTripSpread`, `journalSync` and `delay` are in microseconds, and
+  /// `verification` in nanoseconds per transaction. `reached` is a percentage of `validators`, `volatility` one of the
+  /// volatility that margins assume (100 to 400), and `nullified` counts views in a thousand.
   @Nullable package var features: [String: Int64]?
+  /// Null unless a guard keeps profile 0 in force.
   @Nullable package var `guard`: Guard?
+  /// Changes of the profile since the node started.
   package let switches: UInt64
+  /// Times that a guard overruled the model since then.
   package let guardTrips: UInt64
+  /// False on an observer, which tunes nothing.
   package let validator: Bool
 
   init(_ tuner: Tuner, isValidator: Bool, info: NodeInfo, at now: Instant) {

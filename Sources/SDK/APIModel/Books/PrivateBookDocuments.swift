@@ -10,8 +10,8 @@ public struct PrivateBooksDocument: Codable, Sendable {
   /// By due time.
   public var queue: [PendingBatchSummary]
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(_ books: [BookRecord], queue: [PendingBatch], underlyings: [UnderlyingTerms], at point: ReadPoint) {
     self.books = books.map { PrivateBookSummary($0, underlyings: underlyings) }
@@ -36,7 +36,7 @@ public struct PrivateBookRecords: Hashable, Sendable {
 public struct PrivateBookDocument: Codable, Sendable {
   /// When the book closes unless its member acts.
   public struct Deadline: Codable, Sendable {
-    /// silence | notice
+    /// - Values: silence, notice
     public var reason: String
     public var millisecondsLeft: Int64
   }
@@ -46,10 +46,11 @@ public struct PrivateBookDocument: Codable, Sendable {
   /// The number of the sheet that a batch can be proven against.
   @Nullable public var sheet: UInt64?
   @Nullable public var pendingBatch: PendingBatchSummary?
+  /// The running time until the book closes, unless its member acts. Null for a closed book.
   @Nullable public var deadline: Deadline?
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
   public var proof: ProofDocument?
 
   /// Without `runningTime`, there is no `deadline`.
@@ -72,8 +73,8 @@ public struct SeatDocument: Codable, Sendable {
   public var seat: SeatSummary
   public var commitments: SeatCommitmentsDocument
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
   public var proof: ProofDocument?
 
   public init(_ seat: SeatRecord, of book: BookID, at point: ReadPoint) {
@@ -86,8 +87,8 @@ public struct SheetDocument: Codable, Sendable {
   public var book: Int
   public var sheet: SheetSummary
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
   public var proof: ProofDocument?
 
   public init(_ sheet: SheetRecord, of book: BookID, underlyings: [UnderlyingTerms], at point: ReadPoint) {

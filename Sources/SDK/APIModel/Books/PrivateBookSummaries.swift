@@ -7,6 +7,7 @@ import Sodium
 import ZeroKnowledge
 
 public struct PrivateBookSummary: Codable, Sendable {
+  /// Fixed when the book is created.
   public struct Terms: Codable, Sendable {
     public var sheetAgeMilliseconds: Int64
     public var silenceMilliseconds: Int64
@@ -14,46 +15,48 @@ public struct PrivateBookSummary: Codable, Sendable {
     public var claimPeriodMilliseconds: Int64
     public var spacingMilliseconds: Int64
     /// What the member's share must have to spare after each batch.
-    public var reserve: String
+    public var reserve: DecimalText
   }
 
   public struct Series: Codable, Sendable {
     public var instrument: String
     /// The net position of all active seats.
-    public var quantity: String
-    /// Set from the settlement until the batch that begins the next term.
-    @Nullable public var payoffPerLot: String?
+    public var quantity: DecimalText
+    /// Set from the settlement until the batch that begins the next term. A lot is 0.001 contracts.
+    @Nullable public var payoffPerLot: DecimalText?
   }
 
   public struct Outcome: Codable, Sendable {
     public var sheet: UInt64
     public var height: UInt64
     /// Of everything that was judged, as `novation verify` prints it; null for a voided batch.
-    @Nullable public var digest: String?
-    /// Null if the batch was committed.
+    @Nullable public var digest: HashText?
+    /// A rejection code, or null if the batch was committed.
     @Nullable public var refusal: String?
   }
 
   public var number: Int
-  /// open | closed
+  /// Either open or closed.
   public var state: String
-  /// silence | notice | thinShare | liquidation
+  /// One of silence, notice, thinShare or liquidation.
   @Nullable public var closure: String?
-  public var member: String
-  public var pool: String
+  public var member: HashText
+  /// The keyless account that holds the book's money and net positions.
+  public var pool: HashText
   public var terms: Terms
   public var term: UInt64
   public var series: [Series]
   /// Active seats, and opened ones that are still owed money.
   public var seats: Int
   /// The trading cash of all active seats.
-  public var cash: String
+  public var cash: DecimalText
   /// Their deposits less their withdrawals.
-  public var netDeposits: String
+  public var netDeposits: DecimalText
   /// What opened seats are owed.
-  public var unpaid: String
-  /// Sheets taken and batches committed so far.
+  public var unpaid: DecimalText
+  /// Taken so far.
   public var sheets: UInt64
+  /// Committed so far.
   public var batches: UInt64
   @Nullable public var lastBatch: Outcome?
 
@@ -87,17 +90,18 @@ public struct PrivateBookSummary: Codable, Sendable {
 /// What is public about a seat, without its commitments.
 public struct SeatSummary: Codable, Sendable {
   public var number: UInt32
-  /// active | opened
+  /// Either active or opened.
   public var state: String
-  public var client: String
+  public var client: HashText
   /// Of the last committed state; 0 before the first.
   public var sequence: UInt64
   /// Both are cumulative.
-  public var deposited: String
-  public var withdrawn: String
+  public var deposited: DecimalText
+  /// Cumulative.
+  public var withdrawn: DecimalText
   public var noticeGiven: Bool
   /// Null while the seat is active.
-  @Nullable public var owed: String?
+  @Nullable public var owed: DecimalText?
 
   public init(_ seat: SeatRecord) {
     (number, client, sequence) = (seat.number, seat.client.hex, seat.sequence)
@@ -110,9 +114,9 @@ public struct SeatSummary: Codable, Sendable {
 
 /// Compressed ristretto255 points. The lists are in the order of the book's series.
 public struct SeatCommitmentsDocument: Codable, Sendable {
-  public var cash: String
-  public var long: [String]
-  public var short: [String]
+  public var cash: HashText
+  public var long: [HashText]
+  public var short: [HashText]
 
   init(_ seat: SeatRecord) {
     cash = seat.commitments.cash.hex
@@ -123,25 +127,25 @@ public struct SeatCommitmentsDocument: Codable, Sendable {
 
 /// ZK-5: the prices and deposits against which a batch is proven.
 public struct SheetSummary: Codable, Sendable {
-  /// All amounts are for one lot.
+  /// All amounts are for one lot of 0.001 contracts.
   public struct Series: Codable, Sendable {
     public var instrument: String
     /// In each of the forty scenarios.
-    public var values: [String]
-    public var longCharge: String
-    public var shortCharge: String
+    public var values: [DecimalText]
+    public var longCharge: DecimalText
+    public var shortCharge: DecimalText
   }
 
   public var number: UInt64
   /// Block time.
-  public var time: String
+  public var time: TimeText
   public var term: UInt64
-  public var forward: String
+  public var forward: DecimalText
   /// The largest move of the forward in the scenarios.
-  public var priceRange: String
+  public var priceRange: DecimalText
   public var series: [Series]
   /// Of the active seats, by ascending number.
-  public var deposits: [String]
+  public var deposits: [DecimalText]
 
   public init(_ sheet: SheetRecord, underlyings: [UnderlyingTerms]) {
     (number, time, term) = (sheet.number, ISO8601.format(sheet.time), sheet.term)
@@ -159,8 +163,8 @@ public struct PendingBatchSummary: Codable, Sendable {
   public var book: Int
   public var sheet: UInt64
   /// Block times.
-  public var admittedAt: String
-  public var dueAt: String
+  public var admittedAt: TimeText
+  public var dueAt: TimeText
   /// A voided batch keeps its place until it is due.
   public var voided: Bool
 

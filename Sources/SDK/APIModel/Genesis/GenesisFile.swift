@@ -73,20 +73,32 @@ public struct GenesisFile: Codable, Sendable {
     }
   }
 
+  /// Portfolio margin parameters, in parts per million. A genesis file may leave out any of them.
   public struct Risk: Codable, Sendable {
+    /// Minimum price range of the scenarios.
     public var priceRangePpm: Int64?
-    /// Z4; the range does not change where this is no more.
+    /// Maximum price range, reached after large index moves (Z4). The range is constant unless this exceeds
+    /// `priceRangePpm`.
     public var priceRangeMostPpm: Int64?
+    /// Charge per short option contract, as a fraction of the index.
     public var shortOptionPpm: Int64?
+    /// Charge on net delta, as a fraction of the index.
     public var deltaPpm: Int64?
+    /// Fraction of the worst scenario loss in the maintenance margin.
     public var maintenancePpm: Int64?
+    /// Fraction of the short-option charge in the maintenance margin.
     public var maintenanceShortOptionPpm: Int64?
+    /// Weight of each expiry's own loss (basis risk).
     public var basisPpm: Int64?
+    /// Fraction of the vega offset between expiries that is charged.
     public var vegaPpm: Int64?
+    /// Skew shock to the volatility two standard deviations from the forward.
     public var skewPpm: Int64?
+    /// Fraction of the volatility shock used in the term structure scenarios.
     public var termPpm: Int64?
+    /// Haircut on a long option's value.
     public var haircutPpm: Int64?
-    /// Y3; surfaces are fitted where it is given.
+    /// Maximum move of a fitted surface per round, in annual volatility (SURF-4). 0 disables SVI fitting.
     public var surfaceMovePpm: Int64?
 
     public init(
@@ -114,25 +126,31 @@ public struct GenesisFile: Codable, Sendable {
     public var takerPpm: Int64
     public var makerPpm: Int64
     public var premiumCapPpm: Int64
-    /// Days whose turnover counts for the tiers; 30 if left out.
+    /// Number of whole days before today whose turnover counts for the tiers; 30 if left out.
     public var turnoverDays: Int64?
     public var tiers: [FeeTier]?
   }
 
   /// What trades cost from a turnover in USD on; a negative maker's fee is a rebate.
   public struct FeeTier: Codable, Sendable {
-    public var turnover: String
+    public var turnover: DecimalText
     public var takerPpm: Int64
+    /// Negative for a rebate.
     public var makerPpm: Int64
   }
 
-  /// Liquidation and default; what is left out has the engine's value (see `docs/spec/market/clearing`).
+  /// Liquidation parameters (see `docs/spec/market/clearing`). What a genesis file leaves out has its default.
   public struct Liquidation: Codable, Sendable {
+    /// If false, a margin call only restricts the account to reducing orders.
     public var enabled: Bool?
-    /// What the insurance fund and the house's own capital begin with, USD.
-    public var insurance: String?
-    public var houseCapital: String?
+    /// Opening balance of the insurance fund, in USD.
+    public var insurance: DecimalText?
+    /// Opening balance of the house's capital.
+    public var houseCapital: DecimalText?
+    /// Time without liquidations after a price outage. From protocol version 3, accounts that hold the underlying
+    /// cannot pay out in it either.
     public var graceSeconds: Int64?
+    /// Minimum lock-up of a default fund contribution.
     public var fundNoticeSeconds: Int64?
     public var bookTurns: Int64?
     public var auctionTurns: Int64?
@@ -164,20 +182,26 @@ public struct GenesisFile: Codable, Sendable {
     }
   }
 
-  /// Price bands, call auctions, and who trades first at a price; what is left out does not take place.
+  /// Price bands (B1 to B3), in parts per million of the mark, the index and volatility, and lengths of call auctions
+  /// (PHASE-4). Each is off if it is 0 or left out.
   public struct Trading: Codable, Sendable {
+    /// How far beyond the mark an order may be priced. The larger of this width and `limitOfIndexPpm` applies.
     public var limitOfMarkPpm: Int64?
     public var limitOfIndexPpm: Int64?
+    /// How far from the mark the book may trade. The larger of this width and `bandOfIndexPpm` applies.
     public var bandOfMarkPpm: Int64?
     public var bandOfIndexPpm: Int64?
+    /// For options, replaces the widths based on the mark and the index.
     public var limitOfVolatilityPpm: Int64?
+    /// For options, replaces the widths based on the mark and the index.
     public var bandOfVolatilityPpm: Int64?
     public var openingAuctionSeconds: Int64?
     public var volatilityAuctionSeconds: Int64?
     public var outageAuctionSeconds: Int64?
-    /// Of an arriving order for the first one at a price; the others share the rest. By time alone if left out.
+    /// Only in a genesis file: the share of an incoming order that the oldest order at a price gets. The others share
+    /// the rest. Time priority alone applies if it is left out.
     public var firstSharePpm: Int64?
-    /// Contracts.
+    /// Only in a genesis file, in contracts.
     public var leastAllocation: String?
 
     public init(
@@ -200,16 +224,16 @@ public struct GenesisFile: Codable, Sendable {
     }
   }
 
-  /// Who attests money elsewhere, and how much of it may leave; the custodian alone if left out (see `docs/spec/market/clearing`).
+  /// Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8). Without sources, the custodian alone books funds.
   public struct Custody: Codable, Sendable {
     public var sources: [String]
-    /// Least that one withdrawal takes.
-    public var least: String?
-    /// USD in a day, of one owner and of all together.
-    public var accountDaily: String?
-    public var networkDaily: String?
-    /// An owner's sum in a day from which on withdrawals wait.
-    public var largeFrom: String?
+    /// The smallest withdrawal.
+    public var least: DecimalText?
+    /// The most that one owner may withdraw in a day, in USD.
+    public var accountDaily: DecimalText?
+    public var networkDaily: DecimalText?
+    /// An owner's withdrawals are delayed once their sum in a day reaches this.
+    public var largeFrom: DecimalText?
     public var delaySeconds: Int64?
     /// How long a withdrawal may be paid.
     public var lifetimeSeconds: Int64?
@@ -231,8 +255,8 @@ public struct GenesisFile: Codable, Sendable {
 
   /// SHARD-1: the network that holds a shard's money.
   public struct Anchor: Codable, Sendable {
-    public var chain: String
-    public var groupKey: String
+    public var chain: HashText
+    public var groupKey: HashText
 
     public init(chain: String, groupKey: String) {
       self.chain = chain

@@ -14,7 +14,7 @@ public struct LinkTotals: Codable, Sendable {
   public var returned: UInt64 = 0
   public var received: UInt64 = 0
   public var refused: UInt64 = 0
-  public var escrow: String
+  public var escrow: DecimalText
   /// The longest that a packet has been unsettled beyond its deadline, on a link whose answers are still believed.
   public var overdueSeconds: Int64 = 0
 
@@ -42,6 +42,7 @@ public struct LinkTotals: Codable, Sendable {
   }
 }
 
+/// The network's links and shards.
 public struct InterchainStatus: Codable, Sendable {
   public var links: LinkTotals
   public var shards: [ShardSummary]

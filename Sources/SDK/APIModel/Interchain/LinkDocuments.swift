@@ -4,23 +4,24 @@ public import ChainModel
 import ClearingModel
 public import Primitives
 
-/// What the list of links says of one.
+/// What the list of links says about one link.
 public struct LinkSummary: Codable, Sendable {
   public struct Peer: Codable, Sendable {
-    public var chainId: String
-    /// The present one, as far as it has been proven here.
-    public var groupKey: String
-    public var account: String
+    public var chainId: HashText
+    /// The present key, as far as it has been proven here.
+    public var groupKey: HashText
+    public var account: HashText
     /// Of the peer's block whose validators are pinned; null before the first proof.
     @Nullable public var pinnedHeight: UInt64?
-    @Nullable public var pinnedAt: String?
+    @Nullable public var pinnedAt: TimeText?
     /// Nothing can be sent while it is false.
     public var pinFresh: Bool
   }
 
+  /// It refills evenly over a day.
   public struct Allowance: Codable, Sendable {
-    public var perDay: String
-    public var available: String
+    public var perDay: DecimalText
+    public var available: DecimalText
 
     init(_ allowance: RefillingAllowance, at time: Timestamp) {
       (perDay, available) = (money(allowance.perDay), money(allowance.available(at: time)))
@@ -28,34 +29,38 @@ public struct LinkSummary: Codable, Sendable {
   }
 
   public struct Raise: Codable, Sendable {
-    public var outbound: String
-    public var inbound: String
-    public var dueAt: String
+    public var outbound: DecimalText
+    public var inbound: DecimalText
+    public var dueAt: TimeText
   }
 
-  public var id: String
-  /// opening | open | resumed | conflicted
+  public var id: HashText
+  /// The last two are stopped: this network resumed under a new genesis, or the peer certified conflicting blocks.
+  /// - Values: opening, open, resumed, conflicted
   public var state: String
   /// Its packets have waited two minutes for any answer. From protocol version 3, nothing can be sent meanwhile.
   public var stalled: Bool
   /// The link account on this network.
-  public var account: String
+  public var account: HashText
   public var peer: Peer
   public var outbound: Allowance
   public var inbound: Allowance
+  /// The daily allowances from dueAt on.
   @Nullable public var raise: Raise?
   /// The sponsor's fee, in millionths of a packet's charge.
   public var feePpm: UInt32
   /// What the next packet pays to the insurance fund.
-  public var packetFee: String
-  /// Packets from this network: all, the settled ones, and of those the refused ones.
+  public var packetFee: DecimalText
+  /// Packets from this network.
   public var sent: UInt64
   public var settled: UInt64
+  /// Settled packets that the peer had refused.
   public var returned: UInt64
-  /// Packets from the peer: all that were answered, and the refused ones.
+  /// Packets from the peer that this network has answered.
   public var received: UInt64
+  /// Received packets that this network refused.
   public var refused: UInt64
-  public var escrow: String
+  public var escrow: DecimalText
 
   public init(_ link: Link, in registry: some LinkReader, at time: Timestamp) {
     let allowances: LinkAllowances = link.allowances(at: time)
@@ -83,10 +88,10 @@ public struct LinksDocument: Codable, Sendable {
   /// In order of opening.
   public var links: [LinkSummary]
   /// What the next link costs.
-  public var openingFee: String
+  public var openingFee: DecimalText
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(_ registry: some LinkReader, openingFee: Amount, time: Timestamp, at point: ReadPoint) {
     links = registry.linkIDs.compactMap(registry.link).map { LinkSummary($0, in: registry, at: time) }
@@ -99,20 +104,21 @@ public struct LinksDocument: Codable, Sendable {
 public struct PacketDocument: Codable, Sendable {
   public struct Position: Codable, Sendable {
     public var instrument: String
-    public var quantity: String
+    public var quantity: DecimalText
   }
 
   public var number: UInt64
-  public var sender: String
-  public var recipient: String
-  public var deadline: String
+  public var sender: HashText
+  public var recipient: HashText
+  public var deadline: TimeText
   /// With positions, the cash less the entry values of their futures.
-  public var amount: String
+  public var amount: DecimalText
   public var positions: [Position]
   /// What it took from the allowance.
-  public var charge: String
-  public var escrow: String
-  @Nullable public var parcel: String?
+  public var charge: DecimalText
+  public var escrow: DecimalText
+  /// The account that holds its positions.
+  @Nullable public var parcel: HashText?
   public var conceded: Bool
 
   init(_ number: UInt64, _ record: PacketRecord) {
@@ -136,21 +142,22 @@ public struct PacketDocument: Codable, Sendable {
 public struct LinkDocument: Codable, Sendable {
   /// A settled packet's parcel that waits to be collected.
   public struct Parcel: Codable, Sendable {
-    public var account: String
+    public var account: HashText
     public var packet: UInt64
-    public var owner: String
+    public var owner: HashText
   }
 
   /// Of packets, and of parcels.
   public static let listedMax: Int = 256
 
   public var link: LinkSummary
-  /// The oldest ones.
+  /// The oldest 256 unsettled packets.
   public var packets: [PacketDocument]
+  /// At most 256 parcels that wait to be collected.
   public var parcels: [Parcel]
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   /// With an `account`, only the packets that it sent and the parcels that it owns.
   public init(_ link: Link, in registry: some LinkReader, account: AccountID?, time: Timestamp, at point: ReadPoint) {

@@ -8,13 +8,13 @@ public import Primitives
 
 public struct ShardTermsDocument: Codable, Sendable {
   /// What an approval names.
-  public var hash: String
-  public var genesisRoot: String
+  public var hash: HashText
+  public var genesisRoot: HashText
   /// The keys of the shard's first validators.
-  public var committee: [String]
-  public var bond: String
-  public var stake: String
-  public var dailyAllowance: String
+  public var committee: [HashText]
+  public var bond: DecimalText
+  public var stake: DecimalText
+  public var dailyAllowance: DecimalText
   public var segmentMilliseconds: Int64
   public var challengeMilliseconds: Int64
   public var tickMilliseconds: Int64
@@ -36,22 +36,22 @@ public struct ShardTermsDocument: Codable, Sendable {
   }
 }
 
+/// The fields from hash to `messagesExecuted` are null until a quorum has signed. The height and time are the shard's.
 public struct ShardCheckpointDocument: Codable, Sendable {
   public var number: UInt64
-  /// signing | signed | posted | challenged | accepted | void
+  /// - Values: signing, signed, posted, challenged, accepted, void
   public var state: String
-  /// These five are null until a quorum has signed. The height and time are the shard's.
-  @Nullable public var hash: String?
+  @Nullable public var hash: HashText?
   @Nullable public var height: UInt64?
-  @Nullable public var time: String?
-  @Nullable public var stateRoot: String?
+  @Nullable public var time: TimeText?
+  @Nullable public var stateRoot: HashText?
   @Nullable public var messagesExecuted: UInt64?
-  public var signers: [String]
+  public var signers: [HashText]
   public var attestations: Int
-  @Nullable public var challenger: String?
+  @Nullable public var challenger: HashText?
   public var validVerdicts: Int
   public var invalidVerdicts: Int
-  /// Of the challenge period while it is posted, and of the verdict period while it is being replayed.
+  /// Running time left of the challenge period or the verdict period.
   @Nullable public var millisecondsLeft: Int64?
 
   init(_ number: UInt64, _ record: CheckpointRecord, of shard: ShardRecord, runningTime: Timestamp) {
@@ -78,27 +78,27 @@ public struct ShardCheckpointDocument: Codable, Sendable {
   }
 }
 
-/// What the status and the list of shards say of one.
+/// What the status and the list of shards say about one shard.
 public struct ShardSummary: Codable, Sendable {
   /// The shard's chain ID.
-  public var id: String
+  public var id: HashText
   public var name: String
-  /// bonding | open | closed | valuing | finished
+  /// - Values: bonding, open, closed, valuing, finished
   public var state: String
-  /// invalid | undecided | halted | congested | anchorResumed | unbonded
+  /// - Values: invalid, undecided, halted, congested, anchorResumed, unbonded
   @Nullable public var closure: String?
   /// Its balance.
-  public var vault: String
-  /// The number of the newest checkpoint that has reached each state.
+  public var vault: DecimalText
+  /// The number of the newest signed checkpoint; posted and accepted likewise.
   public var signed: UInt64
   public var posted: UInt64
   public var accepted: UInt64
-  /// The challenged checkpoints that are not decided.
+  /// Challenged checkpoints that are not decided.
   public var disputes: [UInt64]
   public var messagesSent: UInt64
   /// By the last accepted checkpoint.
   public var messagesExecuted: UInt64
-  /// Until the shard is closed for ignoring a message; null unless a notice is unanswered.
+  /// Running time left to answer a notice; null without one.
   @Nullable public var haltsInMilliseconds: Int64?
   /// Less than half of the halt period is left.
   public var nearHalt: Bool
@@ -124,51 +124,52 @@ public struct ShardSummary: Codable, Sendable {
 public struct ShardDocument: Codable, Sendable {
   /// All cash that has entered and left the vault.
   public struct Flows: Codable, Sendable {
-    public var deposited: String
-    public var slashed: String
-    public var paid: String
+    public var deposited: DecimalText
+    public var slashed: DecimalText
+    public var paid: DecimalText
     /// To the anchor's insurance fund.
-    public var surplus: String
+    public var surplus: DecimalText
   }
 
   public struct Bond: Codable, Sendable {
-    public var key: String
-    public var account: String
-    public var amount: String
+    public var key: HashText
+    public var account: HashText
+    public var amount: DecimalText
   }
 
   public struct Mark: Codable, Sendable {
     public var instrument: String
-    public var price: String
+    public var price: DecimalText
   }
 
   public struct Payouts: Codable, Sendable {
-    public var root: String
+    public var root: HashText
     /// Of all entitlements, including what was paid before the closure.
-    public var total: String
+    public var total: DecimalText
   }
 
   public var shard: ShardSummary
   public var terms: ShardTermsDocument
   public var flows: Flows
-  public var allowanceLeft: String
+  public var allowanceLeft: DecimalText
   /// Of a deposit or forced action sent now.
-  public var messageFee: String
+  public var messageFee: DecimalText
   /// Since the shard was admitted.
   public var challenges: UInt64
   /// Those that are neither released nor lost.
   public var bonds: [Bond]
-  /// Ascending: the last accepted ones and all later ones.
+  /// The last accepted ones and all later ones, ascending.
   public var checkpoints: [ShardCheckpointDocument]
   /// Null until the shard has closed and its checkpoints are decided.
   @Nullable public var closingMarks: [Mark]?
   public var payoutVotes: Int
+  /// The total includes what was paid before the closure.
   @Nullable public var payouts: Payouts?
-  /// What the vault has paid the owner that the request named.
-  public var paid: String?
+  /// With owner: all that the vault has paid that owner.
+  public var paid: DecimalText?
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   /// Without `closingMarks`, which may be many: see `add`.
   public init(
@@ -205,19 +206,19 @@ public struct ShardDocument: Codable, Sendable {
   }
 }
 
-/// What a shard knows of its anchor.
+/// A shard's link to its anchor.
 public struct HomeDocument: Codable, Sendable {
   /// The anchor's chain ID.
-  public var anchor: String
+  public var anchor: HashText
   public var messagesExecuted: UInt64
-  /// The anchor's time in the delivery of the newest prices; null before the first.
-  @Nullable public var anchorTime: String?
+  /// The anchor's time in the delivery of the newest prices.
+  @Nullable public var anchorTime: TimeText?
   /// The sum of all deposits.
-  public var received: String
+  public var received: DecimalText
   /// By all owners.
-  public var sentHome: String
-  /// By the owner that the request named.
-  public var ownerSentHome: String?
+  public var sentHome: DecimalText
+  /// With owner: all that this owner has sent home.
+  public var ownerSentHome: DecimalText?
 
   public init(_ home: some HomeReader, anchor: Digest, owner: AccountID? = nil) {
     let record: HomeRecord = home.record
@@ -233,21 +234,22 @@ public struct HomeDocument: Codable, Sendable {
 public struct ShardsDocument: Codable, Sendable {
   /// A registration that a quorum has yet to approve.
   public struct Proposal: Codable, Sendable {
-    public var id: String
+    public var id: HashText
     public var name: String
     public var terms: ShardTermsDocument
-    public var proposer: String
-    public var approvals: [String]
+    public var proposer: HashText
+    public var approvals: [HashText]
   }
 
-  /// In order of admission.
+  /// The newest 64, in order of admission.
   public var shards: [ShardSummary]
+  /// A registration that a quorum has yet to approve.
   public var proposals: [Proposal]
   /// Null unless this network is a shard.
   @Nullable public var home: HomeDocument?
   public var height: UInt64
-  public var stateRoot: String
-  public var consistency: String
+  public var stateRoot: HashText
+  public var consistency: ConsistencyText
 
   public init(_ registry: some ShardReader, home: HomeDocument?, runningTime: Timestamp, at point: ReadPoint) {
     shards = registry.listed.map { ShardSummary($0, in: registry, runningTime: runningTime) }
