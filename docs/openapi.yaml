@@ -1,4 +1,5 @@
 # The HTTP API of a node. OpenAPITests checks a running node against this file.
+# The paths and parameters are written by hand. `make docs` writes the schemas at the end from the Swift types.
 openapi: "3.1.0"
 info:
   title: Novation node
@@ -2396,61 +2397,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
   schemas:
-    Decimal:
-      type: string
-      description: "A decimal number, never in scientific notation."
-      pattern: "^-?[0-9]+([.][0-9]+)?$"
-    Hash:
-      type: string
-      description: "32 bytes in lower-case hexadecimal."
-      pattern: "^[0-9a-f]{64}$"
-    Hex:
-      type: string
-      description: "Bytes in lower-case hexadecimal."
-      pattern: "^([0-9a-f]{2})*$"
-    Time:
-      type: string
-      format: date-time
-    BindingRule:
-      type: string
-      description: "The rule that refuses: cash, initialMargin, outageAddOn, reserve, openGain, stalePrice, debt or gapAllowance. Others may be added. In a receipt it stands beside a code that several rules have; it is not proven, and only the answer to the submission has it."
-    GapDeposit:
-      type: string
-      description: "Only beside the rule gapAllowance, from protocol version 6: a deposit in USD with which the same request, or the rest of the order, has room. Absent if it is a counterparty that lacks room."
-    ErrorDetail:
-      type: object
-      required: [code, message, hint]
-      properties:
-        neverExecutes:
-          type: string
-          description: "Only in the reply to a submission: the transaction's hash, if no attempt has executed it and none will. Without it, a refusal says nothing about earlier attempts."
-        code:
-          type: string
-          description: "A stable identifier for the error."
-        rule:
-          $ref: "#/components/schemas/BindingRule"
-        deposit:
-          $ref: "#/components/schemas/GapDeposit"
-        message:
-          type: string
-        hint:
-          type: string
-          description: "How to fix the error."
-        advice:
-          type: object
-          description: "Only beside a proof, which fixes message and hint: the words that they have without one, if those differ. It is not proven."
-          required: [message, hint]
-          properties:
-            message:
-              type: string
-            hint:
-              type: string
-    Error:
-      type: object
-      required: [error]
-      properties:
-        error:
-          $ref: "#/components/schemas/ErrorDetail"
+    # These are written by hand, because they are constants or have no single Swift type.
     Accepted:
       type: object
       required: [accepted]
@@ -2469,4684 +2416,6 @@ components:
       properties:
         ready:
           type: boolean
-    Sync:
-      type: object
-      required: [target, blocksPerSecond, secondsLeft, stateHeight, statePercent]
-      properties:
-        target:
-          type: integer
-          description: "The network's height, as far as this node knows."
-        blocksPerSecond:
-          type: [number, "null"]
-          description: "The recent rate; null until there are two samples."
-        secondsLeft:
-          type: [integer, "null"]
-          description: "An estimate; null if none is available."
-        stateHeight:
-          type: [integer, "null"]
-          description: "Height of the state being fetched by state sync; null while the node syncs by executing blocks."
-        statePercent:
-          type: [number, "null"]
-          description: "Percentage of that state received so far."
-    Upgrade:
-      type: object
-      required: [version, from]
-      properties:
-        version:
-          type: integer
-        from:
-          type: integer
-    Shares:
-      type: object
-      description: "Shares of the group key, as this node currently sees them."
-      required: [own, holders, threshold, noSpare, certificateAgeSeconds, certificatesStale]
-      properties:
-        own:
-          type: ["string", "null"]
-          description: "held or missing; null for a node that needs no share."
-        holders:
-          type: [integer, "null"]
-          description: "Validators known to hold a share, this one included; null on an observer or a node that is behind."
-        threshold:
-          type: [integer, "null"]
-          description: "Number of shares needed for a signature."
-        noSpare:
-          type: boolean
-          description: "Losing one more holder would stop certificates, or they have already stopped."
-        certificateAgeSeconds:
-          type: [integer, "null"]
-          description: "Time since this node received its newest certificate, or since it started; null without a group key."
-        certificatesStale:
-          type: boolean
-          description: "Blocks have become final for 10 s without a certificate."
-    LedgerForecast:
-      type: object
-      description: "The size of this node's ledger, and when it will be full at the growth rate of about the last 15 minutes."
-      required: [fileBytes, liveBytes, limitBytes, limitedBy, growthBytesPerDay, daysLeft, plateauBytes]
-      properties:
-        fileBytes:
-          type: integer
-        liveBytes:
-          type: integer
-          description: "The part of the file that holds data; the rest is reused before the file grows."
-        limitBytes:
-          type: integer
-          description: "The maximum size of the file."
-        limitedBy:
-          type: string
-          enum: [mapSize, disk]
-        growthBytesPerDay:
-          type: [integer, "null"]
-          description: "0 once retention removes as much as is added; null in the first seconds of a ledger."
-        daysLeft:
-          type: [number, "null"]
-          description: "Null if the limit is never reached, or the growth is not known yet."
-        plateauBytes:
-          type: [integer, "null"]
-          description: "The file size at which retention stops growth; null without retention, or if that size exceeds the limit."
-    SafetyConcerns:
-      type: array
-      items:
-        type: object
-        required: [kind, reason]
-        properties:
-          kind:
-            type: string
-            description: "blocks, proofs, prices, gateways, services or standing. A later release may add words."
-          reason:
-            type: string
-            description: "The wording may change."
-    SafeToStop:
-      type: object
-      description: "Whether the other validators keep blocks, proofs and prices going without this node. It is safe if there is no obstacle."
-      required: [safe, reason, obstacles, warnings]
-      properties:
-        safe:
-          type: boolean
-        reason:
-          type: string
-          description: "The first obstacle, or why it is safe."
-        obstacles:
-          $ref: "#/components/schemas/SafetyConcerns"
-        warnings:
-          $ref: "#/components/schemas/SafetyConcerns"
-    Healing:
-      type: object
-      description: "Whether a standby could replace a validator that fails. Absent without a group key, with fewer than four validators, and while the node catches up. An observer knows only the chain's word about other nodes."
-      required: [readyStandbys, warning, standbys]
-      properties:
-        readyStandbys:
-          type: integer
-        warning:
-          type: [string, "null"]
-          description: "Says that no standby is ready, and what to do; null while one is."
-        standbys:
-          type: array
-          items:
-            type: object
-            required: [name, publicKey, state, ready, obstacles, warnings]
-            properties:
-              name:
-                type: string
-              publicKey:
-                type: string
-              state:
-                type: string
-                description: "The chain's word: nominated, standby, resting or ready."
-              ready:
-                type: boolean
-                description: "Whether it could fill a seat now, which is so if there is no obstacle."
-              obstacles:
-                $ref: "#/components/schemas/SafetyConcerns"
-              warnings:
-                $ref: "#/components/schemas/SafetyConcerns"
-    Status:
-      type: object
-      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, underlyings, marketWarnings, warnings, consistency, build, sealing, fallback]
-      properties:
-        chainId:
-          $ref: "#/components/schemas/Hash"
-        name:
-          type: string
-        network:
-          type: string
-          description: "A test network may run its own market clock."
-        height:
-          type: integer
-          description: "Height of the last final, executed block."
-        view:
-          type: integer
-        epoch:
-          type: integer
-          description: "The epoch of the key shares that sign. /v1/validators uses this key for the committee's number."
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        groupKey:
-          type: ["string", "null"]
-          description: "Null until the first group key exists."
-        groupKeyGeneration:
-          type: integer
-          description: "Number of times the group key has been replaced."
-        role:
-          type: string
-          description: "validator or observer"
-        index:
-          type: [integer, "null"]
-          description: "This validator's index; null for an observer."
-        standby:
-          oneOf:
-            - $ref: "#/components/schemas/OwnStandby"
-            - type: "null"
-        syncing:
-          type: boolean
-        sync:
-          description: "The network's height and this node's progress while it is syncing; otherwise null."
-          oneOf:
-            - $ref: "#/components/schemas/Sync"
-            - type: "null"
-        peers:
-          type: integer
-          description: "Number of connected validators."
-        observers:
-          type: integer
-          description: "Number of observers connected to this node."
-        validators:
-          type: integer
-        quorum:
-          type: integer
-        finality:
-          $ref: "#/components/schemas/Finality"
-        certifiedHeight:
-          type: integer
-          description: "The highest block whose state a quorum has signed."
-        storedHeight:
-          type: integer
-          description: "The height up to which the ledger on disk is complete. It trails `height` by about 200 ms on a validator, whose journal has the later blocks, and by up to a second on an observer."
-        totals:
-          $ref: "#/components/schemas/Totals"
-        marketTime:
-          $ref: "#/components/schemas/Time"
-        clockRate:
-          type: integer
-          description: "Market clock seconds per real second."
-        uptimeSeconds:
-          type: integer
-        version:
-          type: string
-        build:
-          type: string
-          enum: [quick, release]
-          description: "A quick build is not optimised, and is meant for demonstrations and tests."
-        protocolVersion:
-          type: integer
-          description: "The protocol version in force."
-        newestProtocolVersion:
-          type: integer
-          description: "The newest protocol version that this node supports."
-        marginNoticeEnd:
-          type: string
-          description: "Only while a margin notice runs: the real time from which the new maintenance margin applies. From protocol version 4, an outage moves it later."
-        notices:
-          description: "Only while changes of the market are announced."
-          type: array
-          items:
-            $ref: "#/components/schemas/MarketChange"
-        # A trading listener leaves out shares, safeToStop, healing and ledger.
-        shares:
-          $ref: "#/components/schemas/Shares"
-        safeToStop:
-          $ref: "#/components/schemas/SafeToStop"
-        healing:
-          $ref: "#/components/schemas/Healing"
-        ledger:
-          $ref: "#/components/schemas/LedgerForecast"
-        sealing:
-          $ref: "#/components/schemas/SealingStatus"
-        fallback:
-          $ref: "#/components/schemas/Fallback"
-        interchain:
-          $ref: "#/components/schemas/InterchainStatus"
-        upgrade:
-          description: "The approved upgrade and its activation height; null if there is none."
-          oneOf:
-            - $ref: "#/components/schemas/Upgrade"
-            - type: "null"
-        underlyings:
-          type: array
-          items:
-            $ref: "#/components/schemas/UnderlyingStatus"
-        marketWarnings:
-          type: array
-          description: "Why underlyings cannot be traded, the worst first; empty while all are open. The wording may change."
-          items:
-            type: string
-        priceWarnings:
-          type: array
-          description: "About surfaces that are carried or overdue, and about prices for which this validator has at most one source. Absent while there are none. The wording may change."
-          items:
-            type: string
-        allowanceWarnings:
-          type: array
-          description: "About gap allowances that permit no leverage, or are full. Absent while there are none. The wording may change."
-          items:
-            type: string
-        warnings:
-          type: array
-          items:
-            type: string
-        consistency:
-          type: string
-          description: "Always local, because the node describes itself."
-    UnderlyingStatus:
-      type: object
-      description: "Whether an underlying can be traded now. Its prices age here even while no block comes."
-      required: [name, condition, priceAgeSeconds, fedValidators, warning, measures]
-      properties:
-        name:
-          type: string
-        condition:
-          type: string
-          description: "open, reduceOnly, unpriced, disputed, stale or halted; unknown on a node with old prices that is starting or catching up."
-        priceAgeSeconds:
-          type: [integer, "null"]
-          description: "Age of the index, or of the oldest unusable expiry's prices while the index is usable. Null without a price."
-        fedValidators:
-          type: [integer, "null"]
-          description: "Validators that published that price in the last three rounds. Null on a shard."
-        warning:
-          type: ["string", "null"]
-          description: "One sentence for people, with the likely cause. Null while the underlying is open."
-        measures:
-          type: array
-          description: "Those in force."
-          items:
-            $ref: "#/components/schemas/Measure"
-        surface:
-          description: "Absent while no open expiry has a surface."
-          $ref: "#/components/schemas/SurfaceStatus"
-        feeder:
-          description: "Absent unless this node is a validator whose feeder tells, and always on the trading listener."
-          $ref: "#/components/schemas/FeederSources"
-    SurfaceStatus:
-      type: object
-      description: "The network's forwards and volatilities of one underlying."
-      required: [ageSeconds, expiries, carriedExpiries, overdueExpiries, carryLeftSeconds]
-      properties:
-        ageSeconds:
-          type: integer
-          description: "The time since a quorum last reported the expiry that has waited longest."
-        expiries:
-          type: integer
-          description: "The open expiries that have a surface."
-        carriedExpiries:
-          type: integer
-          description: "Those whose surface is carried (CARRY-2), whether or not it is overdue."
-        overdueExpiries:
-          type: integer
-          description: "Those that take no new option risk (CARRY-4)."
-        carryLeftSeconds:
-          type: [integer, "null"]
-          description: "The time until the oldest carried surface is overdue, or surfaceCarrySeconds while none is carried. Null before protocol version 5."
-    FeederSources:
-      type: object
-      description: "What this validator's feeder says about its lines of the last three seconds. Nothing checks it."
-      required: [indexSources, optionSources, surfaceAgeSeconds]
-      properties:
-        indexSources:
-          type: [array, "null"]
-          description: "The venues behind the index. Null if the feeder names none."
-          items:
-            type: string
-        optionSources:
-          type: [array, "null"]
-          description: "The live option venues. Empty while the feeder uses a chain that it has kept, and null if it does not tell."
-          items:
-            type: string
-        surfaceAgeSeconds:
-          type: [integer, "null"]
-          description: "The age of the oldest option chain behind the feeder's surfaces. Null if it does not tell."
-    Measure:
-      type: object
-      description: "A restriction of one underlying, from protocol version 4 (spec/market/controls.md)."
-      required: [underlying, kind, raisePercent, source, reason, until, summary]
-      properties:
-        underlying:
-          type: string
-        kind:
-          type: string
-          enum: [halt, reduceOnly, margin, doubtPrice]
-        raisePercent:
-          type: integer
-          description: "What is added to the initial margin; 0 for the other kinds."
-        source:
-          type: string
-          enum: [riskManager, listingAuthority, quorum]
-        reason:
-          type: string
-          description: "The sender's own text, which may be empty. Escape it before display."
-        until:
-          type: ["string", "null"]
-          description: "The real time at which it lapses; an outage moves it later. Null if it lasts until it is lifted."
-        summary:
-          type: string
-          description: "One sentence for people, which may quote the reason. The wording may change."
-        state:
-          type: string
-          description: "Only in an event. A confirmed measure ends because a quorum's, just imposed, has taken its place."
-          enum: [imposed, confirmed, lifted, lapsed]
-        height:
-          type: integer
-          description: "Only in an event."
-    Fallback:
-      type: object
-      description: "The asynchronous fallback, in which validators elect each leader by coin."
-      required: [available, active, elections, finalised, reason, ownShare]
-      properties:
-        available:
-          type: boolean
-          description: "Whether the committee has a coin key."
-        active:
-          type: boolean
-          description: "On a validator, whether it now prefers elections to scheduled leaders. On an observer, whether its last final block was elected."
-        elections:
-          type: integer
-          description: "Elections that this node has joined since it started. Observers join none."
-        finalised:
-          type: integer
-          description: "Elected blocks that became final at this node since it started."
-        reason:
-          type: [string, "null"]
-          description: "Null while it is available. Otherwise notActive (protocol version 1), disabled (the parameter fallback is 0), noGroupKey (the genesis turns key generation off) or generating (no coin key yet)."
-        ownShare:
-          type: [string, "null"]
-          description: "held or missing; null without a coin key, on an observer and on the trading listener."
-    LeaderBy:
-      type: string
-      enum: [rotation, coin]
-      description: "How the block's leader was chosen: by the schedule, or in an election of the asynchronous fallback."
-    OwnStandby:
-      type: object
-      description: "This node's standby status; null if it is not a standby validator."
-      required: [state, restEpochs, rejoins]
-      properties:
-        state:
-          type: string
-          enum: [nominated, standby, resting, ready]
-        restEpochs:
-          type: integer
-          description: "Epochs of cooldown before it can declare itself ready."
-        rejoins:
-          type: boolean
-          description: "Whether it will declare itself ready automatically."
-    Finality:
-      type: object
-      description: "Latency from submission to finality and execution, measured by this node."
-      required: [p50Milliseconds, p99Milliseconds, samples]
-      properties:
-        p50Milliseconds:
-          type: [number, "null"]
-          description: "Over the latest transactions submitted to this node; null before the first."
-        p99Milliseconds:
-          type: [number, "null"]
-        samples:
-          type: integer
-    Totals:
-      type: object
-      required: [transactions, actions, trades, accounts, openOrders, instruments, marginCalls, fastFinal, slowFinal, viewsSkipped, rollbacks]
-      properties:
-        transactions:
-          type: integer
-        actions:
-          type: integer
-        trades:
-          type: integer
-        accounts:
-          type: integer
-        openOrders:
-          type: integer
-        instruments:
-          type: integer
-        marginCalls:
-          type: integer
-        fastFinal:
-          type: integer
-        slowFinal:
-          type: integer
-        viewsSkipped:
-          type: integer
-        rollbacks:
-          type: integer
-    Genesis:
-      type: object
-      required: [chainId, name, network, time, clockStart, clockRate, underlyings, custodian, listingAuthority, validators, fees, matching, risk, trading, liquidation, height, stateRoot, consistency]
-      properties:
-        bytes:
-          type: string
-          description: "With proof=true: the canonical encoding, in hexadecimal."
-        chainId:
-          $ref: "#/components/schemas/Hash"
-        name:
-          type: string
-        network:
-          type: string
-        time:
-          $ref: "#/components/schemas/Time"
-        clockStart:
-          $ref: "#/components/schemas/Time"
-        clockRate:
-          type: integer
-        underlyings:
-          type: array
-          description: "In the order used by instrument numbers."
-          items:
-            type: string
-        custodian:
-          $ref: "#/components/schemas/Hash"
-        listingAuthority:
-          $ref: "#/components/schemas/Hash"
-        validators:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        custody:
-          $ref: "#/components/schemas/Custody"
-        anchor:
-          type: object
-          description: "Only on a shard: its anchor, and the anchor's group key at the shard's genesis."
-          required: [chain, groupKey]
-          properties:
-            chain:
-              $ref: "#/components/schemas/Hash"
-            groupKey:
-              $ref: "#/components/schemas/Hash"
-        matching:
-          type: object
-          description: "The oldest order at a price gets firstSharePpm of an incoming order, and the rest is allocated pro-rata. 1000000 is pure time priority."
-          required: [firstSharePpm, leastAllocation]
-          properties:
-            firstSharePpm:
-              type: integer
-            leastAllocation:
-              $ref: "#/components/schemas/Decimal"
-        fees:
-          type: object
-          description: "Parts per million of the index per contract. An option's fee is capped at premiumCapPpm of its premium."
-          required: [takerPpm, makerPpm, premiumCapPpm, turnoverDays, tiers]
-          properties:
-            takerPpm:
-              type: integer
-            makerPpm:
-              type: integer
-            premiumCapPpm:
-              type: integer
-            turnoverDays:
-              type: integer
-              description: "Number of whole days before today whose turnover counts for the tiers."
-            tiers:
-              type: array
-              items:
-                type: object
-                required: [turnover, takerPpm, makerPpm]
-                properties:
-                  turnover:
-                    $ref: "#/components/schemas/Decimal"
-                  takerPpm:
-                    type: integer
-                  makerPpm:
-                    type: integer
-                    description: "Negative for a rebate."
-        risk:
-          $ref: "#/components/schemas/RiskTerms"
-        trading:
-          $ref: "#/components/schemas/TradingTerms"
-        liquidation:
-          $ref: "#/components/schemas/LiquidationTerms"
-        height:
-          type: integer
-          description: "Height of the state that was read. The terms are the same at every height."
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "local"
-    RiskTerms:
-      type: object
-      description: "Portfolio margin parameters, in parts per million (rules 21 to 23, Z1, Z2 and Y3 of docs/spec/market/clearing)."
-      required: [priceRangePpm, priceRangeMostPpm, shortOptionPpm, deltaPpm, maintenancePpm, maintenanceShortOptionPpm, basisPpm, vegaPpm, skewPpm, termPpm, haircutPpm, surfaceMovePpm]
-      properties:
-        priceRangePpm:
-          type: integer
-          description: "Minimum price range of the scenarios."
-        priceRangeMostPpm:
-          type: integer
-          description: "Maximum price range, reached after large index moves."
-        shortOptionPpm:
-          type: integer
-          description: "Charge per short option contract, as a fraction of the index."
-        deltaPpm:
-          type: integer
-          description: "Charge on net delta, as a fraction of the index."
-        maintenancePpm:
-          type: integer
-          description: "Fraction of the worst scenario loss in the maintenance margin."
-        maintenanceShortOptionPpm:
-          type: integer
-          description: "Fraction of the short-option charge in the maintenance margin."
-        basisPpm:
-          type: integer
-          description: "Weight of each expiry's own loss (basis risk)."
-        vegaPpm:
-          type: integer
-          description: "Fraction of the vega offset between expiries that is charged."
-        skewPpm:
-          type: integer
-          description: "Skew shock to the volatility two standard deviations from the forward."
-        termPpm:
-          type: integer
-          description: "Fraction of the volatility shock used in the term structure scenarios."
-        haircutPpm:
-          type: integer
-          description: "Haircut on a long option's value."
-        surfaceMovePpm:
-          type: integer
-          description: "Maximum move of a fitted surface per round, in annual volatility. 0 disables SVI fitting."
-    TradingTerms:
-      type: object
-      description: "Price bands (B1 to B3), in parts per million of the mark, the index and volatility, and lengths of call auctions (PHASE-4). 0 disables each."
-      required: [limitOfMarkPpm, limitOfIndexPpm, bandOfMarkPpm, bandOfIndexPpm, limitOfVolatilityPpm, bandOfVolatilityPpm, openingAuctionSeconds, volatilityAuctionSeconds, outageAuctionSeconds]
-      properties:
-        limitOfMarkPpm:
-          type: integer
-          description: "How far beyond the mark an order may be priced. The larger of this width and limitOfIndexPpm applies."
-        limitOfIndexPpm:
-          type: integer
-        bandOfMarkPpm:
-          type: integer
-          description: "How far from the mark the book may trade. The larger of this width and bandOfIndexPpm applies."
-        bandOfIndexPpm:
-          type: integer
-        limitOfVolatilityPpm:
-          type: integer
-          description: "For options, replaces the widths based on the mark and the index."
-        bandOfVolatilityPpm:
-          type: integer
-          description: "For options, replaces the widths based on the mark and the index."
-        openingAuctionSeconds:
-          type: integer
-        volatilityAuctionSeconds:
-          type: integer
-        outageAuctionSeconds:
-          type: integer
-    LiquidationTerms:
-      type: object
-      description: "Liquidation parameters (LIQ-1 to LIQ-11 of docs/spec/market/clearing)."
-      required: [enabled, insurance, houseCapital, graceSeconds, fundNoticeSeconds, bookTurns, auctionTurns, lastTurns]
-      properties:
-        enabled:
-          type: boolean
-          description: "If false, a margin call only restricts the account to reducing orders."
-        insurance:
-          description: "Opening balance of the insurance fund."
-          $ref: "#/components/schemas/Decimal"
-        houseCapital:
-          description: "Opening balance of the house's capital."
-          $ref: "#/components/schemas/Decimal"
-        graceSeconds:
-          type: integer
-          description: "Time without liquidations after a price outage. From protocol version 3, accounts that hold the underlying cannot pay out in it either."
-        fundNoticeSeconds:
-          type: integer
-          description: "Minimum lock-up of a default fund contribution."
-        bookTurns:
-          type: integer
-        auctionTurns:
-          type: integer
-        lastTurns:
-          type: integer
-    AccountText:
-      type: string
-      description: "An account's hexadecimal ID, or its address in Bech32m."
-      pattern: "^([0-9a-f]{64}|novation1[02-9ac-hj-np-z]{58})$"
-    AccountList:
-      type: object
-      required: [accounts, next, fromHeight, height, stateRoot, consistency]
-      properties:
-        accounts:
-          type: array
-          items:
-            $ref: "#/components/schemas/AccountSummary"
-        next:
-          description: "The cursor of the next page; null on the last."
-          type: [string, "null"]
-        fromHeight:
-          description: "Each account was read at one height, from this one to height."
-          type: integer
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          enum: [linearizable, causal, local, speculative]
-    AccountSummary:
-      type: object
-      required: [account, address, balance, equity, initial, maintenance, excess, marginUse]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        address:
-          type: string
-        balance:
-          $ref: "#/components/schemas/Decimal"
-        equity:
-          $ref: "#/components/schemas/Decimal"
-        initial:
-          $ref: "#/components/schemas/Decimal"
-        maintenance:
-          $ref: "#/components/schemas/Decimal"
-        excess:
-          $ref: "#/components/schemas/Decimal"
-        marginUse:
-          description: "Initial margin divided by equity, as a decimal. Null if the account is short of margin and has no equity."
-          type: [string, "null"]
-    Account:
-      type: object
-      required: [account, balances, positions, orders, triggers, margin, fees, delegations, owner, subAccount, subAccounts, acceptances, protections, lease, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        balances:
-          type: object
-          description: "By currency."
-          properties:
-            USD:
-              $ref: "#/components/schemas/Decimal"
-          additionalProperties:
-            $ref: "#/components/schemas/Decimal"
-        positions:
-          type: array
-          items:
-            $ref: "#/components/schemas/Position"
-        orders:
-          type: array
-          items:
-            $ref: "#/components/schemas/Order"
-        triggers:
-          type: array
-          description: "Pending stop and take-profit orders."
-          items:
-            $ref: "#/components/schemas/Trigger"
-        margin:
-          $ref: "#/components/schemas/Margin"
-        fees:
-          type: object
-          description: "The account's fees today, in parts per million of the index per contract. Turnover is 0 unless the genesis has fee tiers."
-          required: [tier, takerPpm, makerPpm, turnover, turnoverToday]
-          properties:
-            tier:
-              type: integer
-              description: "0 below the first tier."
-            takerPpm:
-              type: integer
-            makerPpm:
-              type: integer
-              description: "Negative for a rebate."
-            turnover:
-              $ref: "#/components/schemas/Decimal"
-            turnoverToday:
-              $ref: "#/components/schemas/Decimal"
-        delegations:
-          type: array
-          description: "Keys that may sign for the account."
-          items:
-            $ref: "#/components/schemas/Delegation"
-        owner:
-          type: ["string", "null"]
-          description: "For a sub-account, its owner's main account."
-        subAccount:
-          type: [integer, "null"]
-          description: "For a sub-account, its number."
-        subAccounts:
-          type: array
-          description: "For a main account, its sub-accounts."
-          items:
-            type: object
-            required: [number, account]
-            properties:
-              number:
-                type: integer
-              account:
-                $ref: "#/components/schemas/Hash"
-        acceptances:
-          type: array
-          description: "Position transfers that the account has accepted and is waiting for."
-          items:
-            type: object
-            required: [from, positions, cash, until]
-            properties:
-              from:
-                $ref: "#/components/schemas/Hash"
-              positions:
-                type: array
-                items:
-                  type: object
-                  required: [instrument, quantity]
-                  properties:
-                    instrument:
-                      type: string
-                    quantity:
-                      $ref: "#/components/schemas/Decimal"
-              cash:
-                $ref: "#/components/schemas/Decimal"
-              until:
-                $ref: "#/components/schemas/Time"
-        protections:
-          type: array
-          description: "Market maker protection per underlying: the limits and their usage."
-          items:
-            $ref: "#/components/schemas/Protection"
-        lease:
-          type: [object, "null"]
-          description: "The dead man's switch. All orders are cancelled if the account sends nothing for this long."
-          required: [span, until]
-          properties:
-            span:
-              type: string
-              description: "A duration such as 30s."
-            until:
-              $ref: "#/components/schemas/Time"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-        proof:
-          $ref: "#/components/schemas/Proof"
-    Protection:
-      type: object
-      description: "Limits in the format of the protect action; null means no limit."
-      required: [underlying, window, quantity, delta, vega, trades, freeze, used, windowEnds, isFrozen, frozenUntil]
-      properties:
-        underlying:
-          type: string
-        window:
-          type: string
-          description: "The window in which the limits apply, such as 5s."
-        quantity:
-          type: ["string", "null"]
-          description: "Number of contracts."
-        delta:
-          type: ["string", "null"]
-          description: "Net delta, in contracts."
-        vega:
-          type: ["string", "null"]
-          description: "Net vega, in USD per volatility point."
-        trades:
-          type: [integer, "null"]
-          description: "Number of fills."
-        freeze:
-          type: ["string", "null"]
-          description: "How long quotes are rejected after a limit is reached; null means until the limits are set again."
-        used:
-          type: object
-          description: "What quotes have traded in the current window."
-          required: [quantity, delta, vega, trades]
-          properties:
-            quantity:
-              $ref: "#/components/schemas/Decimal"
-            delta:
-              $ref: "#/components/schemas/Decimal"
-            vega:
-              $ref: "#/components/schemas/Decimal"
-            trades:
-              type: integer
-        windowEnds:
-          type: ["string", "null"]
-          description: "Null if no window is open. The next fill opens one."
-        isFrozen:
-          type: boolean
-          description: "Whether quotes are currently rejected."
-        frozenUntil:
-          type: ["string", "null"]
-          description: "Null if quotes are accepted, or are rejected until the limits are set again."
-    Delegation:
-      type: object
-      required: [key, scope, until, underlyings, orderNotional]
-      properties:
-        key:
-          $ref: "#/components/schemas/Hash"
-        scope:
-          type: array
-          items:
-            type: string
-            enum: [cancel, trade, transfer, withdraw]
-        until:
-          type: integer
-          description: "The last height at which the delegation is valid."
-        expiresAt:
-          description: "The time at which it ends, if it has one."
-          type: string
-        underlyings:
-          type: array
-          description: "The underlyings that the key may trade; empty for all."
-          items:
-            type: string
-        orderNotional:
-          type: ["string", "null"]
-          description: "Maximum notional per order, in USD at the index."
-    Position:
-      type: object
-      required: [instrument, quantity, averagePrice, markPrice]
-      properties:
-        instrument:
-          type: string
-        quantity:
-          type: string
-          description: "Negative if short."
-        averagePrice:
-          $ref: "#/components/schemas/Decimal"
-        markPrice:
-          type: string
-          description: "Empty while there is no mark."
-    Margin:
-      type: object
-      required: [mode, equity, initial, maintenance, excess, outageAddOn]
-      properties:
-        mode:
-          type: string
-          description: "standard (portfolio margin), fullyCollateralised, or marginCall (reducing orders only)."
-        equity:
-          $ref: "#/components/schemas/Decimal"
-        initial:
-          $ref: "#/components/schemas/Decimal"
-        maintenance:
-          $ref: "#/components/schemas/Decimal"
-        excess:
-          $ref: "#/components/schemas/Decimal"
-        outageAddOn:
-          description: "The part of excess that new risk and withdrawals must leave. It is not included in initial."
-          $ref: "#/components/schemas/Decimal"
-        announcedMaintenance:
-          description: "Only while a margin notice runs: the maintenance margin after all running notices, at present prices."
-          $ref: "#/components/schemas/Decimal"
-        noticeEnd:
-          type: string
-          description: "The real time at which the first of those notices ends."
-        stopLevel:
-          description: "From protocol version 4: the equity below which the house closes positions at once."
-          $ref: "#/components/schemas/Decimal"
-        withdrawable:
-          description: "The most that can be withdrawn or transferred now, under every rule of risk. The custody limits apply on top. Absent for the house's own accounts and pools, as are withdrawableLimitedBy and gaps."
-          $ref: "#/components/schemas/Decimal"
-        withdrawableLimitedBy:
-          $ref: "#/components/schemas/BindingRule"
-        gaps:
-          type: array
-          description: "By underlying. Empty before protocol version 4, and without liquidation."
-          items:
-            $ref: "#/components/schemas/AccountGap"
-    AccountGap:
-      type: object
-      required: [underlying, allowance, fallDebt, riseDebt, fallRoom, riseRoom]
-      properties:
-        underlying:
-          type: string
-        allowance:
-          $ref: "#/components/schemas/Decimal"
-        fallDebt:
-          description: "What the account would owe after a fall of up to a third."
-          $ref: "#/components/schemas/Decimal"
-        riseDebt:
-          description: "The same after a rise."
-          $ref: "#/components/schemas/Decimal"
-        fallRoom:
-          description: "By how much the debts of all accounts after a fall may still grow; 0 if the allowance is full."
-          $ref: "#/components/schemas/Decimal"
-        riseRoom:
-          description: "The same after a rise."
-          $ref: "#/components/schemas/Decimal"
-    Order:
-      type: object
-      required: [id, instrument, side, price, quantity, filled, remaining, shown, volatility, state, timeInForce, goodTill, untilHeight, reduceOnly, postOnly, clientId, label]
-      properties:
-        totalFilled:
-          type: string
-          description: "Contracts filled since the order was first placed. Before protocol version 6, filled starts again with a new price or more quantity; it always does with a requote. The total of an amendment (action amendToTotal) is compared with filled. Absent beside a proof, and if the node's account history cannot tell."
-        id:
-          type: string
-        instrument:
-          type: string
-        side:
-          type: string
-          description: "buy or sell"
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        filled:
-          $ref: "#/components/schemas/Decimal"
-        remaining:
-          $ref: "#/components/schemas/Decimal"
-        shown:
-          type: ["string", "null"]
-          description: "The displayed quantity of an iceberg; null for other orders."
-        volatility:
-          type: ["string", "null"]
-          description: "The annual implied volatility of a volatility order; null for other orders."
-        state:
-          type: string
-        timeInForce:
-          type: string
-          description: "gtc, gtt, gth or auctionOnly"
-        goodTill:
-          type: ["string", "null"]
-          description: "When a gtt order expires, in ISO 8601; null for other orders."
-        untilHeight:
-          type: [integer, "null"]
-          description: "The last height at which a gth order trades; null for other orders."
-        reduceOnly:
-          type: boolean
-        postOnly:
-          type: boolean
-        clientId:
-          type: ["string", "null"]
-        label:
-          type: [integer, "null"]
-          description: "A number that the trader chooses to group orders."
-    Trigger:
-      type: object
-      required: [id, instrument, side, price, quantity, timeInForce, reduceOnly, source, when, level, partner, parent, clientId, label]
-      properties:
-        id:
-          type: string
-          description: "The id that its order will have."
-        instrument:
-          type: string
-        side:
-          type: string
-          description: "buy or sell"
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          type: string
-          description: "The quantity that it would place now; 0 until its parent order has a fill."
-        timeInForce:
-          type: string
-        reduceOnly:
-          type: boolean
-        source:
-          type: string
-          description: "mark or index"
-        when:
-          type: string
-          description: "atOrAbove or atOrBelow"
-        level:
-          $ref: "#/components/schemas/Decimal"
-        market:
-          type: boolean
-          description: "Present, and true, for a market stop (REDUCE-2). Its price is a limit only if it has no position to close."
-        firedAt:
-          type: string
-          description: "Present once a market stop has fired: the time of that, in ISO 8601. It is then still trying to trade its quantity."
-        partner:
-          type: ["string", "null"]
-          description: "The OCO trigger that is cancelled when this one fires."
-        parent:
-          type: ["string", "null"]
-          description: "The open order that it is linked to."
-        clientId:
-          type: ["string", "null"]
-        label:
-          type: [integer, "null"]
-          description: "A number that the trader chooses to group orders."
-    Custody:
-      type: object
-      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8 of docs/spec/market/clearing); omitted if there are no limits. Without sources, the custodian alone books funds."
-      required: [sources]
-      properties:
-        sources:
-          type: array
-          items:
-            type: string
-        least:
-          $ref: "#/components/schemas/Decimal"
-        accountDaily:
-          $ref: "#/components/schemas/Decimal"
-        networkDaily:
-          $ref: "#/components/schemas/Decimal"
-        largeFrom:
-          $ref: "#/components/schemas/Decimal"
-        delaySeconds:
-          type: integer
-        lifetimeSeconds:
-          type: integer
-    Withdrawal:
-      type: object
-      description: "height, stateRoot, consistency and proof are present only when a single withdrawal is read."
-      required: [withdrawal, account, amount, destination, source, sourceName, requested, payableFrom, payableUntil, authorised]
-      properties:
-        withdrawal:
-          type: integer
-        account:
-          $ref: "#/components/schemas/Hash"
-        amount:
-          $ref: "#/components/schemas/Decimal"
-        destination:
-          $ref: "#/components/schemas/Hex"
-          description: "UTF-8 text, or 128 bytes that begin with ff and are encrypted to the custodian (CUSTODY-12)."
-        source:
-          type: integer
-          description: "Index into the sources of the genesis."
-        sourceName:
-          type: ["string", "null"]
-        requested:
-          $ref: "#/components/schemas/Time"
-        payableFrom:
-          $ref: "#/components/schemas/Time"
-        payableUntil:
-          oneOf:
-            - $ref: "#/components/schemas/Time"
-            - type: "null"
-        authorised:
-          type: boolean
-          description: "Whether it is authorised, after which it cannot be cancelled."
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-        proof:
-          $ref: "#/components/schemas/Proof"
-    Withdrawals:
-      type: object
-      required: [withdrawals, height, stateRoot, consistency]
-      properties:
-        withdrawals:
-          type: array
-          items:
-            $ref: "#/components/schemas/Withdrawal"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    Parameters:
-      type: object
-      required: [protocolVersion, parameters, activations, market, height, stateRoot, consistency]
-      properties:
-        market:
-          $ref: "#/components/schemas/MarketTerms"
-        protocolVersion:
-          type: integer
-        parameters:
-          type: array
-          description: "Empty under protocol version 1."
-          items:
-            $ref: "#/components/schemas/NetworkParameter"
-        activations:
-          type: array
-          description: "The versions after 1, oldest first."
-          items:
-            $ref: "#/components/schemas/Activation"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    Tuning:
-      type: object
-      required: [mode, warning, model, profile, features, guard, switches, guardTrips, validator]
-      properties:
-        mode:
-          type: string
-          enum: [heuristic, learned, online]
-          description: "What is in force. A node whose model cannot be used reports heuristic."
-        warning:
-          type: [string, "null"]
-          description: "Why the configured model is not in use."
-        model:
-          type: [object, "null"]
-          description: "Null in heuristic mode."
-          required: [name, source, digest, profiles, depth, fixed]
-          properties:
-            name:
-              type: string
-            source:
-              type: string
-              enum: [shipped, file]
-            digest:
-              type: string
-              description: "BLAKE2b-256 of the model's canonical text."
-            profiles:
-              type: integer
-            depth:
-              type: integer
-            fixed:
-              type: boolean
-              description: "One profile, without guards."
-        profile:
-          type: object
-          required: [number, timeoutPercent, timeoutMicroseconds, batchDelayMicroseconds, holdsBatches, batchBytes, pauseMicroseconds, expeditesPrices]
-          properties:
-            number:
-              type: integer
-              description: "0 is the heuristic."
-            timeoutPercent:
-              type: [integer, "null"]
-              description: "Of the measured delay; null if the timeout is constant."
-            timeoutMicroseconds:
-              type: [integer, "null"]
-              description: "The constant that replaces the measured delay; otherwise null."
-            batchDelayMicroseconds:
-              type: [integer, "null"]
-              description: "Null if it follows the lane's ordering latency."
-            holdsBatches:
-              type: boolean
-              description: "Whether a batch always waits out its delay."
-            batchBytes:
-              type: integer
-            pauseMicroseconds:
-              type: integer
-              description: "The minimum block interval in force: the larger of the profile's pause and `consensus.minimum_block_interval`."
-            expeditesPrices:
-              type: boolean
-        features:
-          type: [object, "null"]
-          description: "Measured in both modes. Null on an observer, and during a validator's first second."
-          required: [transactions, bytes, localTransactions, roundTrip, roundTripSpread, journalSync, verification, reached, validators, volatility, delay, nullified]
-          properties:
-            transactions:
-              type: integer
-              description: "A second, on the whole network."
-            bytes:
-              type: integer
-              description: "Of those transactions, a second."
-            localTransactions:
-              type: integer
-              description: "A second, offered to this validator."
-            roundTrip:
-              type: integer
-              description: "Microseconds until a quorum has answered."
-            roundTripSpread:
-              type: integer
-              description: "Its interquartile range, in microseconds."
-            journalSync:
-              type: integer
-              description: "Microseconds."
-            verification:
-              type: integer
-              description: "Nanoseconds a transaction."
-            reached:
-              type: integer
-              description: "Percent of the validators."
-            validators:
-              type: integer
-            volatility:
-              type: integer
-              description: "Percent of the volatility that margins assume, from 100 to 400."
-            delay:
-              type: integer
-              description: "The measured delay, in microseconds."
-            nullified:
-              type: integer
-              description: "Views in a thousand."
-        guard:
-          type: [object, "null"]
-          description: "Null unless a guard keeps profile 0 in force."
-          required: [reason, feature, remainingSeconds]
-          properties:
-            reason:
-              type: string
-              enum: [warmingUp, outOfRange, nullifiedViews]
-            feature:
-              type: [string, "null"]
-              description: "The feature that left its training range."
-            remainingSeconds:
-              type: [integer, "null"]
-        switches:
-          type: integer
-          description: "Changes of the profile since the node started."
-        guardTrips:
-          type: integer
-          description: "Times that a guard overruled the model since then."
-        validator:
-          type: boolean
-          description: "False on an observer, which tunes nothing."
-    NetworkParameter:
-      type: object
-      required: [name, value, minimum, maximum, since, summary]
-      properties:
-        name:
-          type: string
-        value:
-          type: integer
-        minimum:
-          type: integer
-        maximum:
-          type: integer
-        since:
-          type: integer
-          description: "The first block with this value."
-        summary:
-          type: string
-    Activation:
-      type: object
-      required: [version, height, committee]
-      properties:
-        version:
-          type: integer
-        height:
-          type: integer
-          description: "The block that migrated the state."
-        committee:
-          type: integer
-          description: "The first committee that runs the version."
-    ListingRules:
-      type: object
-      required: [rules, height, stateRoot, consistency]
-      properties:
-        rules:
-          type: array
-          items:
-            $ref: "#/components/schemas/ListingRule"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    ListingRule:
-      type: object
-      description: "An automatic listing rule (LIST-1 to LIST-4 of docs/spec/market/clearing)."
-      required: [underlying, days, weeks, months, quarters, hour, strikes, stepPpm, tick, lot, futureTick, futureLot, limit]
-      properties:
-        underlying:
-          type: string
-        days:
-          type: integer
-        weeks:
-          type: integer
-        months:
-          type: integer
-        quarters:
-          type: integer
-        hour:
-          type: integer
-        strikes:
-          type: integer
-          description: "Number of strikes on each side of the index."
-        stepPpm:
-          type: integer
-          description: "Maximum strike interval, in parts per million of the index."
-        tick:
-          $ref: "#/components/schemas/Decimal"
-        lot:
-          $ref: "#/components/schemas/Decimal"
-        futureTick:
-          $ref: "#/components/schemas/Decimal"
-        futureLot:
-          $ref: "#/components/schemas/Decimal"
-        limit:
-          type: integer
-    OrderRead:
-      type: object
-      required: [order, account, height, stateRoot, consistency]
-      properties:
-        order:
-          $ref: "#/components/schemas/Order"
-        account:
-          $ref: "#/components/schemas/Hash"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-        proof:
-          $ref: "#/components/schemas/Proof"
-    Instrument:
-      type: object
-      required: [id, name, kind, underlying, strike, expiry, state, tick, lot, markPrice, index, bestBid, bestAsk, lastPrice, volume, openInterest, settlementPrice, auction]
-      properties:
-        id:
-          description: "The 64-bit instrument ID of transactions, in decimal."
-          type: string
-        name:
-          type: string
-        kind:
-          type: string
-          description: "future, call or put"
-        underlying:
-          type: string
-        strike:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        expiry:
-          $ref: "#/components/schemas/Time"
-        state:
-          type: string
-          description: "open, pending, auction, postOnly, reduceOnly, cancelOnly, halted, settling or settled"
-        tick:
-          $ref: "#/components/schemas/Decimal"
-        lot:
-          $ref: "#/components/schemas/Decimal"
-        markPrice:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        index:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        bestBid:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        bestAsk:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        lastPrice:
-          description: "Price of the latest trade."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        volume:
-          description: "Contracts traded since it was listed."
-          $ref: "#/components/schemas/Decimal"
-        openInterest:
-          $ref: "#/components/schemas/Decimal"
-        settlementPrice:
-          description: "The underlying's settlement price; null until the instrument is settled."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        auction:
-          description: "The running call auction, with its indicative result."
-          oneOf:
-            - $ref: "#/components/schemas/Auction"
-            - type: "null"
-    Auction:
-      type: object
-      required: [reason, until, price, quantity]
-      properties:
-        reason:
-          type: string
-          description: "opening, volatility, outage or called"
-        until:
-          $ref: "#/components/schemas/Time"
-        price:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-    Combo:
-      type: object
-      required: [id, name, legs, tick, lot, volume, markPrice, bestBid, bestAsk, impliedBid, impliedAsk]
-      properties:
-        id:
-          description: "The 64-bit instrument ID of transactions, in decimal."
-          type: string
-        name:
-          type: string
-        legs:
-          type: array
-          items:
-            type: object
-            required: [instrument, ratio]
-            properties:
-              instrument:
-                type: string
-              ratio:
-                type: integer
-                description: "Contracts of this leg per combo contract; negative if the combo's buyer sells them."
-        tick:
-          $ref: "#/components/schemas/Decimal"
-        lot:
-          $ref: "#/components/schemas/Decimal"
-        volume:
-          $ref: "#/components/schemas/Decimal"
-        markPrice:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        bestBid:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        bestAsk:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        impliedBid:
-          description: "The bid implied by the best orders in the leg books."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        impliedAsk:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-    Combos:
-      type: object
-      required: [combos, height, stateRoot, consistency]
-      properties:
-        combos:
-          type: array
-          items:
-            $ref: "#/components/schemas/Combo"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    NegotiatedTradeEvent:
-      type: object
-      required: [takerSide, legs, parts]
-      properties:
-        takerSide:
-          type: string
-        legs:
-          type: array
-          items:
-            type: object
-            required: [instrument, ratio]
-            properties:
-              instrument:
-                type: string
-              ratio:
-                type: integer
-        parts:
-          type: array
-          items:
-            type: object
-            required: [maker, price, quantity, trades]
-            properties:
-              maker:
-                type: string
-                description: "The maker's account."
-              price:
-                $ref: "#/components/schemas/Decimal"
-              quantity:
-                $ref: "#/components/schemas/Decimal"
-              trades:
-                type: array
-                items:
-                  $ref: "#/components/schemas/Trade"
-    ComboTradeEvent:
-      type: object
-      required: [combo, price, quantity, takerSide, legs]
-      properties:
-        combo:
-          type: string
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        takerSide:
-          type: string
-        legs:
-          type: array
-          items:
-            $ref: "#/components/schemas/Trade"
-    Instruments:
-      type: object
-      required: [instruments, height, stateRoot, consistency]
-      properties:
-        instruments:
-          type: array
-          items:
-            $ref: "#/components/schemas/Instrument"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    InstrumentRead:
-      type: object
-      required: [instrument, height, stateRoot, consistency]
-      properties:
-        instrument:
-          $ref: "#/components/schemas/Instrument"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-        proof:
-          $ref: "#/components/schemas/Proof"
-    Book:
-      type: object
-      required: [instrument, bids, asks, height, stateRoot, consistency]
-      properties:
-        instrument:
-          type: string
-        bids:
-          type: array
-          items:
-            $ref: "#/components/schemas/Level"
-        asks:
-          type: array
-          items:
-            $ref: "#/components/schemas/Level"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    OrderBookRead:
-      type: object
-      required: [instrument, bids, asks, height, stateRoot, consistency]
-      properties:
-        instrument:
-          type: string
-        bids:
-          type: array
-          description: "In priority order."
-          items:
-            $ref: "#/components/schemas/BookOrder"
-        asks:
-          type: array
-          description: "In priority order."
-          items:
-            $ref: "#/components/schemas/BookOrder"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    BookOrder:
-      type: object
-      description: "The public view of an order. quantity is the displayed quantity; in a stream, 0 means that the order was removed."
-      required: [order, price, quantity, priority]
-      properties:
-        order:
-          type: string
-          description: "The order id."
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        priority:
-          type: integer
-          description: "At one price, the lowest value fills first."
-    Level:
-      type: object
-      required: [price, quantity, orders]
-      properties:
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        orders:
-          type: integer
-          description: "Number of orders."
-    Trade:
-      type: object
-      required: [sequence, instrument, price, quantity, takerSide, height, time]
-      properties:
-        sequence:
-          type: integer
-        instrument:
-          type: string
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        takerSide:
-          type: string
-          description: "buy or sell"
-        height:
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-        combo:
-          description: "The combo that it is a leg of; absent otherwise."
-          type: string
-    AccountOrder:
-      type: object
-      description: "An order over its whole life. docs/spec/market/history.md says when a field is null."
-      required: [account, id, clientId, instrument, side, price, quantity, filled, remaining, averagePrice, fee, state, reason, timeInForce, origin, placed, height, time]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        id:
-          type: string
-        clientId:
-          type: [string, "null"]
-        instrument:
-          type: string
-        side:
-          description: "buy or sell"
-          type: [string, "null"]
-        price:
-          description: "The latest limit."
-          type: [string, "null"]
-        quantity:
-          description: "Filled plus remaining."
-          $ref: "#/components/schemas/Decimal"
-        filled:
-          description: "Over all amendments."
-          $ref: "#/components/schemas/Decimal"
-        remaining:
-          description: "For a closed order, what was left unfilled."
-          $ref: "#/components/schemas/Decimal"
-        averagePrice:
-          type: [string, "null"]
-        fee:
-          type: [string, "null"]
-        state:
-          description: "waiting, open, filled, cancelled, expired or rejected"
-          type: string
-        reason:
-          description: "For a cancelled or expired order: requested, timeInForce, selfTrade, margin, expiry, reduceOnly, limit, liquidation, protection, lease, band, bookFull or linked. For a rejected trigger: the rejection code."
-          type: [string, "null"]
-        timeInForce:
-          type: [string, "null"]
-        origin:
-          description: "order, quote, trigger, sealed, liquidation or forced"
-          type: string
-        placed:
-          $ref: "#/components/schemas/Time"
-        height:
-          description: "The block of its latest change."
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-        changes:
-          description: "Only in a stream: one or more of placed, triggered, amended, filled and closed."
-          type: array
-          items:
-            type: string
-    AccountFill:
-      type: object
-      description: "A change of one position."
-      required: [account, kind, instrument, side, price, quantity, fee, role, order, clientId, trade, combo, position, realised, height, time]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        kind:
-          description: "trade, comboLeg, negotiated, liquidation, transfer or settlement"
-          type: string
-        instrument:
-          type: string
-        side:
-          description: "buy or sell"
-          type: string
-        price:
-          description: "For a settlement, the payoff of an option or the final price of a future."
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        fee:
-          $ref: "#/components/schemas/Decimal"
-        role:
-          description: "maker or taker; null without a trade."
-          type: [string, "null"]
-        order:
-          type: [string, "null"]
-        clientId:
-          type: [string, "null"]
-        trade:
-          type: [integer, "null"]
-        combo:
-          description: "The combo that the order was for."
-          type: [string, "null"]
-        position:
-          description: "After the fill; negative if short."
-          $ref: "#/components/schemas/Decimal"
-        realised:
-          description: "Before fees."
-          $ref: "#/components/schemas/Decimal"
-        height:
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-    Coverage:
-      type: object
-      description: "The blocks that an answer is made from."
-      required: [complete, fromHeight, fromTime]
-      properties:
-        complete:
-          description: "False if this node lacks earlier blocks."
-          type: boolean
-        fromHeight:
-          type: integer
-        fromTime:
-          $ref: "#/components/schemas/Time"
-    Candle:
-      type: object
-      required: [time, open, high, low, close, volume, turnover, trades]
-      properties:
-        time:
-          description: "The start of the interval."
-          $ref: "#/components/schemas/Time"
-        open:
-          $ref: "#/components/schemas/Decimal"
-        high:
-          $ref: "#/components/schemas/Decimal"
-        low:
-          $ref: "#/components/schemas/Decimal"
-        close:
-          $ref: "#/components/schemas/Decimal"
-        volume:
-          description: "Contracts; 0 for an index."
-          $ref: "#/components/schemas/Decimal"
-        turnover:
-          description: "The sum of price times quantity, in USD."
-          $ref: "#/components/schemas/Decimal"
-        trades:
-          type: integer
-    Candles:
-      type: object
-      description: "It includes every block up to height, and may include later ones."
-      required: [name, interval, candles, next, coverage, height, stateRoot, consistency]
-      properties:
-        name:
-          type: string
-        interval:
-          type: string
-        candles:
-          type: array
-          items:
-            $ref: "#/components/schemas/Candle"
-        next:
-          description: "The cursor of the next, older page; null on the last."
-          type: [string, "null"]
-        coverage:
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    Ticker:
-      type: object
-      description: "It includes every block up to height, and may include later ones."
-      required: [name, from, time, open, high, low, last, change, volume, turnover, trades, bestBid, bestAsk, markPrice, coverage, height, stateRoot, consistency]
-      properties:
-        name:
-          type: string
-        from:
-          description: "The first whole minute of the 24 hours."
-          $ref: "#/components/schemas/Time"
-        time:
-          description: "The time of the latest block."
-          $ref: "#/components/schemas/Time"
-        open:
-          description: "Null without a trade or price in the period, as are high, low and change."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        high:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        low:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        last:
-          description: "The latest price, however old."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        change:
-          description: "last minus open."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        volume:
-          description: "Contracts; 0 for an index."
-          $ref: "#/components/schemas/Decimal"
-        turnover:
-          description: "The sum of price times quantity, in USD."
-          $ref: "#/components/schemas/Decimal"
-        trades:
-          type: integer
-        bestBid:
-          description: "Null unless it is a listed instrument, as are bestAsk and markPrice."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        bestAsk:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        markPrice:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        coverage:
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    Settlement:
-      type: object
-      required: [expiry, price, positions, height, time]
-      properties:
-        expiry:
-          $ref: "#/components/schemas/Time"
-        price:
-          description: "Of the underlying."
-          $ref: "#/components/schemas/Decimal"
-        positions:
-          description: "How many positions were paid out."
-          type: integer
-        height:
-          type: integer
-        time:
-          description: "The time of that block."
-          $ref: "#/components/schemas/Time"
-    Settlements:
-      type: object
-      description: "It includes every block up to height, and may include later ones."
-      required: [underlying, settlements, next, coverage, height, stateRoot, consistency]
-      properties:
-        underlying:
-          type: string
-        settlements:
-          type: array
-          items:
-            $ref: "#/components/schemas/Settlement"
-        next:
-          description: "The cursor of the next, older page; null on the last."
-          type: [string, "null"]
-        coverage:
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    OrderLookup:
-      type: object
-      description: "It includes every block up to height, and may include later ones."
-      required: [order, coverage, height, stateRoot, consistency]
-      properties:
-        order:
-          $ref: "#/components/schemas/AccountOrder"
-        coverage:
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    RejectionFigures:
-      type: object
-      description: "The limit that the first rejected order, withdrawal or transfer broke. The node looks it up after the block, so it is not proven, and only the answer to the submission has it. See docs/spec/operations/http.md."
-      required: [action, height]
-      properties:
-        instrument:
-          description: "With badPrice, badQuantity and outsideBand, as are tick, lot and markPrice."
-          type: string
-        tick:
-          $ref: "#/components/schemas/Decimal"
-        lot:
-          $ref: "#/components/schemas/Decimal"
-        markPrice:
-          $ref: "#/components/schemas/Decimal"
-        requiredMargin:
-          description: "With insufficientMargin: initial margin plus outage add-on, with the order resting or the cash gone. With marginCall: the present initial margin."
-          $ref: "#/components/schemas/Decimal"
-        equity:
-          description: "On the same assumption. Without requiredMargin, the present equity."
-          $ref: "#/components/schemas/Decimal"
-        shortfall:
-          description: "requiredMargin minus equity, and at least 0."
-          $ref: "#/components/schemas/Decimal"
-        balance:
-          description: "For a withdrawal, a transfer or a bond: the account's cash."
-          $ref: "#/components/schemas/Decimal"
-        withdrawable:
-          description: "Likewise: the most that can leave the account now."
-          $ref: "#/components/schemas/Decimal"
-        summary:
-          description: "The figures as text for people."
-          type: string
-        action:
-          description: "The index of the rejected action."
-          type: integer
-        height:
-          description: "The state that the figures are from."
-          type: integer
-    OrderHistory:
-      type: object
-      description: "One page of orders, newest first. It includes every block up to height, and may include later ones."
-      required: [account, orders, next, coverage, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        orders:
-          type: array
-          items:
-            $ref: "#/components/schemas/AccountOrder"
-        next:
-          description: "The cursor of the next page; null on the last. A page can be empty and still have one."
-          type: [string, "null"]
-        coverage:
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    PositionProfit:
-      type: object
-      description: "P&L in one instrument."
-      required: [instrument, quantity, averagePrice, markPrice, realised, unrealised, fees, net]
-      properties:
-        instrument:
-          type: string
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        averagePrice:
-          type: [string, "null"]
-        markPrice:
-          type: [string, "null"]
-        realised:
-          description: "Before fees."
-          $ref: "#/components/schemas/Decimal"
-        unrealised:
-          $ref: "#/components/schemas/Decimal"
-        fees:
-          $ref: "#/components/schemas/Decimal"
-        net:
-          description: "Realised plus unrealised, less fees."
-          $ref: "#/components/schemas/Decimal"
-    ProfitTotals:
-      type: object
-      description: "Over all positions, on every page. The fees include those of position transfers and sealed orders."
-      required: [realised, unrealised, fees, liquidation, net]
-      properties:
-        realised:
-          description: "Before fees."
-          $ref: "#/components/schemas/Decimal"
-        unrealised:
-          $ref: "#/components/schemas/Decimal"
-        fees:
-          $ref: "#/components/schemas/Decimal"
-        liquidation:
-          description: "Liquidation fees and rewards, and losses from defaults and slashing; negative for a loss."
-          $ref: "#/components/schemas/Decimal"
-        net:
-          description: "Realised plus unrealised plus liquidation, less fees."
-          $ref: "#/components/schemas/Decimal"
-    Reconciliation:
-      type: object
-      description: "Opening, deposits, transfers, collateral and the net P&L add up to equity."
-      required: [opening, deposits, transfers, collateral, equity, cash]
-      properties:
-        opening:
-          $ref: "#/components/schemas/Decimal"
-        deposits:
-          $ref: "#/components/schemas/Decimal"
-        transfers:
-          $ref: "#/components/schemas/Decimal"
-        collateral:
-          $ref: "#/components/schemas/Decimal"
-        equity:
-          $ref: "#/components/schemas/Decimal"
-        cash:
-          $ref: "#/components/schemas/Decimal"
-    Profit:
-      type: object
-      description: "P&L at exactly this height."
-      required: [account, positions, next, totals, reconciliation, coverage, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        positions:
-          description: "The open positions, on the first page, and then closed ones."
-          type: array
-          items:
-            $ref: "#/components/schemas/PositionProfit"
-        next:
-          description: "The cursor of the next page; null on the last."
-          type: [string, "null"]
-        totals:
-          $ref: "#/components/schemas/ProfitTotals"
-        reconciliation:
-          $ref: "#/components/schemas/Reconciliation"
-        coverage:
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    HeightSearch:
-      type: object
-      description: "Where a time lies in the ledger."
-      required: [time, found, first, firstTime, mayBePruned, height, stateRoot, consistency]
-      properties:
-        time:
-          $ref: "#/components/schemas/Time"
-        found:
-          description: "The first block at or after the time; null if there is none yet."
-          type: [integer, "null"]
-        first:
-          description: "The oldest block with events."
-          type: integer
-        firstTime:
-          type: [string, "null"]
-        mayBePruned:
-          description: "An earlier block at or after the time may have been pruned."
-          type: boolean
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    Trades:
-      type: object
-      required: [trades, next, height, stateRoot, consistency]
-      properties:
-        trades:
-          type: array
-          items:
-            $ref: "#/components/schemas/Trade"
-        next:
-          description: "The cursor of the next, older page; null on the last. A page can be short or empty and still have one."
-          type: [string, "null"]
-        coverage:
-          description: "Only on a page from the history index."
-          $ref: "#/components/schemas/Coverage"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    Oracle:
-      type: object
-      required: [round, marketTime, underlyings, height, stateRoot, consistency]
-      properties:
-        round:
-          type: integer
-        marketTime:
-          $ref: "#/components/schemas/Time"
-        underlyings:
-          type: array
-          items:
-            $ref: "#/components/schemas/OracleUnderlying"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    Liquidations:
-      type: object
-      required: [liquidations, funds, height, stateRoot, consistency]
-      properties:
-        liquidations:
-          type: array
-          items:
-            $ref: "#/components/schemas/Liquidation"
-        funds:
-          $ref: "#/components/schemas/Funds"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    Liquidation:
-      type: object
-      required: [account, stage, equity, maintenance, reward, found]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        stage:
-          type: string
-          description: "warned, book, auction, backstop, insolvent, tearUp or debt"
-        equity:
-          $ref: "#/components/schemas/Decimal"
-        maintenance:
-          $ref: "#/components/schemas/Decimal"
-        reward:
-          $ref: "#/components/schemas/Decimal"
-        found:
-          type: integer
-          description: "Oracle round in which it fell below its maintenance margin."
-    Funds:
-      type: object
-      required: [insurance, houseCapital, defaultFund, claims, required, houseRequired, coverage, members, backstops, earnedFees]
-      properties:
-        earnedFees:
-          description: "Trading fees that no quorum has moved."
-          $ref: "#/components/schemas/Decimal"
-        insurance:
-          $ref: "#/components/schemas/Decimal"
-        houseCapital:
-          $ref: "#/components/schemas/Decimal"
-        defaultFund:
-          $ref: "#/components/schemas/Decimal"
-        claims:
-          $ref: "#/components/schemas/Decimal"
-        required:
-          description: "The required default fund: the shortfall of the two worst-hit owners in one stress scenario (cover 2, LIQ-12)."
-          $ref: "#/components/schemas/Decimal"
-        houseRequired:
-          description: "The required house capital: a quarter of the required default fund."
-          $ref: "#/components/schemas/Decimal"
-        coverage:
-          description: "The default fund divided by its required size; null if nothing is required."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        members:
-          type: array
-          items:
-            $ref: "#/components/schemas/FundShare"
-        backstops:
-          type: array
-          items:
-            $ref: "#/components/schemas/FundShare"
-    FundShare:
-      type: object
-      required: [account, amount]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        amount:
-          $ref: "#/components/schemas/Decimal"
-    LiquidationEvent:
-      type: object
-      required: [account, stage, equity, maintenance, reward, priceHeight, prices, height]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        stage:
-          type: string
-          description: "book, auction, backstop, insolvent, tearUp or debt"
-        equity:
-          $ref: "#/components/schemas/Decimal"
-        maintenance:
-          $ref: "#/components/schemas/Decimal"
-        reward:
-          $ref: "#/components/schemas/Decimal"
-        priceHeight:
-          type: integer
-          description: "Height whose certified state holds the prices."
-        prices:
-          type: array
-          items:
-            $ref: "#/components/schemas/LiquidationPrice"
-        height:
-          type: integer
-    LiquidationPrice:
-      type: object
-      required: [underlying, expiry, round, time, price]
-      properties:
-        underlying:
-          type: string
-        expiry:
-          type: ["string", "null"]
-          description: "ISO 8601; null for the index."
-        round:
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-        price:
-          $ref: "#/components/schemas/Decimal"
-    LiquidationEndedEvent:
-      type: object
-      required: [account, height]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        height:
-          type: integer
-    PositionMovedEvent:
-      type: object
-      required: [from, to, instrument, quantity, price, entry, height]
-      properties:
-        from:
-          $ref: "#/components/schemas/Hash"
-        to:
-          $ref: "#/components/schemas/Hash"
-        instrument:
-          type: string
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        price:
-          $ref: "#/components/schemas/Decimal"
-        entry:
-          type: string
-          description: "The cost basis for the receiver's average price, with the sign of quantity: price times quantity or, between one owner's accounts, the original cost."
-        height:
-          type: integer
-    PositionsTransferredEvent:
-      type: object
-      required: [from, to, positions, cash, fromFee, toFee, height]
-      properties:
-        from:
-          $ref: "#/components/schemas/Hash"
-        to:
-          $ref: "#/components/schemas/Hash"
-        positions:
-          type: integer
-          description: "Number of positions moved. They are in the preceding events."
-        cash:
-          type: string
-          description: "Cash paid by `from` to `to`; negative for the opposite direction."
-        fromFee:
-          $ref: "#/components/schemas/Decimal"
-        toFee:
-          $ref: "#/components/schemas/Decimal"
-        height:
-          type: integer
-    WaterfallEvent:
-      type: object
-      required: [debtor, layer, payer, amount, height]
-      properties:
-        debtor:
-          $ref: "#/components/schemas/Hash"
-        layer:
-          type: integer
-          description: "The waterfall layer, 2 to 8 (LIQ-9 of docs/spec/market/clearing)."
-        payer:
-          $ref: "#/components/schemas/Hash"
-        amount:
-          $ref: "#/components/schemas/Decimal"
-        height:
-          type: integer
-    OracleUnderlying:
-      type: object
-      required: [name, index, round, time, confidence, priceRange, nextPriceRange, expiries]
-      properties:
-        name:
-          type: string
-        index:
-          $ref: "#/components/schemas/Decimal"
-        round:
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-        confidence:
-          $ref: "#/components/schemas/Decimal"
-        priceRange:
-          description: "The largest spot move in the scenario grid, as a fraction of the index (rule Z4)."
-          $ref: "#/components/schemas/Decimal"
-        nextPriceRange:
-          description: "The price range from the next hour of market time."
-          $ref: "#/components/schemas/Decimal"
-        expiries:
-          type: array
-          items:
-            $ref: "#/components/schemas/OracleExpiry"
-    OracleExpiry:
-      type: object
-      required: [expiry, forward, round, confidence, volatilities, surface, origin, observedAt]
-      properties:
-        expiry:
-          $ref: "#/components/schemas/Time"
-        forward:
-          $ref: "#/components/schemas/Decimal"
-        round:
-          type: integer
-        volatilities:
-          type: array
-          items:
-            $ref: "#/components/schemas/Decimal"
-        confidence:
-          $ref: "#/components/schemas/Decimal"
-        surface:
-          description: "The fitted SVI surface; null if volatilities are interpolated."
-          oneOf:
-            - $ref: "#/components/schemas/OracleSurface"
-            - type: "null"
-        origin:
-          type: string
-          description: "observed; carried while the engine moves the last surface with the index (CARRY-2); or overdue once that takes no new option risk (CARRY-4)."
-        observedAt:
-          description: "The real time of the round in which a quorum last reported this expiry."
-          $ref: "#/components/schemas/Time"
-        reportedForward:
-          description: "The forward that the validators have reported. Present only while forward, which the marks use, trails it (BASIS-1). A shard never has it."
-          $ref: "#/components/schemas/Decimal"
-    OracleSurface:
-      type: object
-      required: [slice, fault]
-      properties:
-        slice:
-          description: "The SVI slice nearest to volatilities. Under protocol version 1 marks stand on it, and it is null until one has been accepted."
-          oneOf:
-            - $ref: "#/components/schemas/OracleSlice"
-            - type: "null"
-        fault:
-          type: string
-          description: "Why the expiry is degraded: none, shape, wings, butterfly, calendar or jump."
-        volatilities:
-          type: array
-          description: "The nine volatilities that marks stand on: the medians after any repair. Absent under protocol version 1."
-          items:
-            $ref: "#/components/schemas/Decimal"
-        repaired:
-          type: string
-          description: "The check that the latest medians failed: none, wings, butterfly or calendar. Absent under protocol version 1."
-    OracleSlice:
-      type: object
-      description: "SVI total variance w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)) at k = ln(strike / forward)."
-      required: [a, b, rho, m, sigma, seconds, round]
-      properties:
-        a:
-          $ref: "#/components/schemas/Decimal"
-        b:
-          $ref: "#/components/schemas/Decimal"
-        rho:
-          $ref: "#/components/schemas/Decimal"
-        m:
-          $ref: "#/components/schemas/Decimal"
-        sigma:
-          $ref: "#/components/schemas/Decimal"
-        seconds:
-          type: integer
-          description: "The time to expiry for which the variance was fitted, in seconds of market time. The variance decays with the time left."
-        round:
-          type: integer
-    ChangedValue:
-      type: object
-      required: [name, old, new]
-      properties:
-        name:
-          type: string
-        old:
-          description: "Null if there is none, and in events other than that of a correction."
-          type: ["string", "null"]
-        new:
-          type: string
-    MarketChange:
-      type: object
-      description: "A decided change of the market (spec/market/governance.md)."
-      required: [id, state, from, kind, summary, values, height]
-      properties:
-        id:
-          description: "The change's number; 0 on a shard that follows its anchor."
-          type: integer
-        state:
-          type: string
-          enum: [announced, inForce, refused]
-        from:
-          description: "The end of its notice, or else the time of the block."
-          type: string
-        kind:
-          type: string
-          enum: [settings, underlying, role, payment, measure, correction]
-        summary:
-          type: string
-        values:
-          type: array
-          items:
-            $ref: "#/components/schemas/ChangedValue"
-        height:
-          type: integer
-    MarketParameter:
-      type: object
-      required: [name, value, range]
-      properties:
-        name:
-          description: "As in the genesis file, such as risk.priceRangePpm."
-          type: string
-        value:
-          type: string
-        range:
-          description: "In words."
-          type: string
-    MarketTerms:
-      type: object
-      description: "What a quorum can change about the market, from protocol version 3."
-      required: [parameters, underlyings, custodian, listingAuthority, notices]
-      properties:
-        parameters:
-          type: array
-          items:
-            $ref: "#/components/schemas/MarketParameter"
-        underlyings:
-          type: array
-          items:
-            type: string
-        custodian:
-          $ref: "#/components/schemas/Hash"
-        listingAuthority:
-          $ref: "#/components/schemas/Hash"
-        riskManager:
-          description: "Absent while there is none."
-          $ref: "#/components/schemas/Hash"
-        notices:
-          description: "Changes whose notice is running, the earliest first."
-          type: array
-          items:
-            $ref: "#/components/schemas/MarketChange"
-    Shortfall:
-      type: object
-      required: [account, equity, initial, maintenance, newInitial, newMaintenance]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        equity:
-          $ref: "#/components/schemas/Decimal"
-        initial:
-          $ref: "#/components/schemas/Decimal"
-        maintenance:
-          $ref: "#/components/schemas/Decimal"
-        newInitial:
-          $ref: "#/components/schemas/Decimal"
-        newMaintenance:
-          $ref: "#/components/schemas/Decimal"
-    ChangeImpact:
-      type: object
-      description: "Who would lack margin at present prices, with this change and all that are announced."
-      required: [belowInitial, belowMaintenance, accounts, privateBooks]
-      properties:
-        belowInitial:
-          type: integer
-        belowMaintenance:
-          type: integer
-        accounts:
-          description: "At most 100, those furthest below their maintenance margin first."
-          type: array
-          items:
-            $ref: "#/components/schemas/Shortfall"
-        privateBooks:
-          description: "Books whose member's share would no longer be covered."
-          type: array
-          items:
-            type: integer
-    ChangeForecast:
-      type: object
-      required: [kind, summary, values]
-      properties:
-        kind:
-          type: string
-        summary:
-          type: string
-        values:
-          type: array
-          items:
-            $ref: "#/components/schemas/ChangedValue"
-        noticeSeconds:
-          description: "Only for market parameters: from the approval until they apply."
-          type: integer
-        impact:
-          description: "Only for valid market parameters, with impact=true."
-          $ref: "#/components/schemas/ChangeImpact"
-    Refusal:
-      type: object
-      required: [code, message, height, stateRoot, consistency]
-      properties:
-        change:
-          description: "What is proposed or approved."
-          $ref: "#/components/schemas/ChangeForecast"
-        safety:
-          type: object
-          description: "For a change that moves a seat: what it would cost in blocks, proofs, prices and gateways. The chain does not enforce this, so it is no part of code."
-          required: [obstacles, warnings]
-          properties:
-            obstacles:
-              $ref: "#/components/schemas/SafetyConcerns"
-            warnings:
-              $ref: "#/components/schemas/SafetyConcerns"
-        equalChanges:
-          type: array
-          description: "For a proposal: the pending changes that ask for the same, the approved ones first, and then the oldest. Empty for a payment or a correction."
-          items:
-            type: object
-            required: [id, isOwn]
-            properties:
-              id:
-                type: integer
-              isOwn:
-                type: boolean
-                description: "Whether the signer has proposed it."
-        code:
-          type: ["string", "null"]
-          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted."
-        message:
-          type: ["string", "null"]
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    GroupKeyHistory:
-      type: object
-      required: [chainId, groupKey, generation, state, committee, successions, height, stateRoot, consistency]
-      properties:
-        chainId:
-          $ref: "#/components/schemas/Hash"
-        groupKey:
-          type: ["string", "null"]
-          description: "Null until the first key exists."
-        generation:
-          type: integer
-          description: "Number of times the group key has been replaced."
-        state:
-          type: string
-          enum: [none, active, failing, generating, endorsing]
-          description: "failing means that resharings lack shares. generating and endorsing mean that the key is being replaced."
-        committee:
-          type: array
-          description: "Identity keys of the current validators, in committee order."
-          items:
-            $ref: "#/components/schemas/Hash"
-        successions:
-          type: array
-          description: "Oldest first."
-          items:
-            $ref: "#/components/schemas/KeySuccession"
-        coinKey:
-          $ref: "#/components/schemas/CommitteeKey"
-        sealingKey:
-          $ref: "#/components/schemas/CommitteeKey"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    CommitteeKey:
-      type: object
-      description: "A threshold key of the current validators. The member is absent while there is no such key."
-      required: [key, generation, threshold, holders]
-      properties:
-        key:
-          $ref: "#/components/schemas/Hash"
-        generation:
-          type: integer
-          description: "Rises with every renewal."
-        threshold:
-          type: integer
-          description: "Number of validators that together can use the key."
-        holders:
-          type: integer
-          description: "Validators that were dealt a share and have not reported its loss."
-    KeySuccession:
-      type: object
-      required: [generation, oldKey, newKey, height, activatedAt, committee, signatures]
-      properties:
-        generation:
-          type: integer
-        oldKey:
-          $ref: "#/components/schemas/Hash"
-        newKey:
-          $ref: "#/components/schemas/Hash"
-        height:
-          type: integer
-          description: "The block in which the generation of newKey completed."
-        activatedAt:
-          type: integer
-          description: "The block in which newKey took over. It is not signed."
-        committeeProof:
-          description: "The certificate and header of the last block that oldKey certified. Absent if the node never had that block, and before the latest 16 successions."
-          $ref: "#/components/schemas/Hex"
-        committee:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        signatures:
-          type: array
-          items:
-            type: object
-            required: [validator, signature]
-            properties:
-              validator:
-                type: integer
-                description: "Index into committee."
-              signature:
-                $ref: "#/components/schemas/Hex"
-    Validators:
-      type: object
-      required: [validators, standbys, epoch, changes, neededProtocolVersion, view, quorum, fastQuorum, faulty, slow, keys, window, height, stateRoot, consistency, concentratedOperators]
-      properties:
-        validators:
-          type: array
-          items:
-            $ref: "#/components/schemas/Validator"
-        standbys:
-          type: array
-          description: "The standby validators."
-          items:
-            $ref: "#/components/schemas/StandbyValidator"
-        epoch:
-          type: integer
-          description: "The number of this validator set, which counts committee changes."
-        changes:
-          type: array
-          description: "Changes that are not yet in force, in the order of their proposal."
-          items:
-            $ref: "#/components/schemas/ValidatorChange"
-        outcomes:
-          type: array
-          description: "What became of the latest changes of the committee, oldest first: at most 16 approved ones and 16 others. Absent before protocol version 5."
-          items:
-            $ref: "#/components/schemas/ChangeOutcome"
-        concentratedOperators:
-          type: array
-          description: "The declared operators that have several seats, and more than faulty."
-          items:
-            $ref: "#/components/schemas/OperatorSeats"
-        neededProtocolVersion:
-          type: integer
-          description: "The protocol version that every node needs: the one in force, or that of an approved upgrade."
-        view:
-          type: integer
-        quorum:
-          type: integer
-        fastQuorum:
-          type: integer
-        faulty:
-          type: integer
-          description: "Number of Byzantine validators tolerated (f)."
-        slow:
-          type: integer
-          description: "Number of slow or offline validators that the fast path tolerates (p)."
-        keys:
-          $ref: "#/components/schemas/GroupKeyState"
-        window:
-          type: integer
-          description: "Number of recent final blocks that proposed and votes cover, at most 500."
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    Validator:
-      type: object
-      required: [index, name, publicKey, address, operatorName, network, country, version, protocolVersion, state, connected, health, silentMilliseconds, roundTripMilliseconds, pathsMilliseconds, leader, proposed, votes, share, shareState, record, bond, jailed, jailedThrough, offences]
-      properties:
-        index:
-          type: integer
-        name:
-          type: string
-        publicKey:
-          $ref: "#/components/schemas/Hash"
-        address:
-          type: string
-        operatorName:
-          type: string
-          description: "Declared by the operator, like the next three fields; empty if not declared."
-        network:
-          type: string
-        country:
-          type: string
-        version:
-          type: string
-        protocolVersion:
-          type: [integer, "null"]
-          description: "The newest protocol version that its node supports; null if it is not connected."
-        state:
-          type: string
-        connected:
-          type: boolean
-        health:
-          type: string
-          description: "self, good, silent (no message for three seconds) or disconnected, as this node sees it"
-        silentMilliseconds:
-          type: [number, "null"]
-          description: "Time since its last message."
-        roundTripMilliseconds:
-          type: [number, "null"]
-          description: "The session's round-trip time, as measured by the kernel."
-        pathsMilliseconds:
-          type: array
-          description: "The minimum round-trip times to each validator that this validator reports, in committee order; null for itself and where unknown."
-          items:
-            type: [number, "null"]
-        leader:
-          type: boolean
-          description: "Whether it leads the current view: by rotation, or by coin once an election has named a leader."
-        proposed:
-          type: integer
-        votes:
-          type: integer
-          description: "Number of certificates that contain its vote. A certificate contains only the votes that arrived before it was complete."
-        share:
-          type: [boolean, "null"]
-          description: "Whether it holds a share of the group key; where shareState is unknown, whether it was dealt one. Null before there is a key."
-        shareState:
-          type: string
-          description: "held, missing or unknown (not connected, not reporting, asked on an observer, or no key yet)."
-        record:
-          $ref: "#/components/schemas/HealthRecord"
-        bond:
-          type: string
-          description: "Its bond, in USD."
-        jailed:
-          type: boolean
-          description: "Whether its key is barred from the validator set."
-        operatorKey:
-          type: string
-          description: "The key that votes in place of the identity key; absent if there is none."
-        attestationKey:
-          type: string
-          description: "The key that attests deposits and payments for it; absent if there is none."
-        jailedThrough:
-          type: [integer, "null"]
-          description: "The last block of the ban, which from version 3 also lasts at least 12 hours; null if it is not jailed, or is barred permanently."
-        offences:
-          type: integer
-          description: "Offences that the state records for its key, including lane forks."
-    HealthRecord:
-      type: object
-      description: "A validator's record in the current measurement windows, computed from final blocks. Unlike health, it is the same on every node."
-      required: [faults, counted, led, missed, foundLateBy, silentEpochs, rounds, absent, far]
-      properties:
-        faults:
-          type: array
-          items:
-            type: string
-            enum: [leader, late, silent, absent, far]
-        counted:
-          type: array
-          description: "The faults that count towards replacement."
-          items:
-            type: string
-            enum: [late, silent, absent, far]
-        led:
-          type: integer
-          description: "Views that it led and that produced final blocks."
-        missed:
-          type: integer
-          description: "Views that it led and that were skipped."
-        foundLateBy:
-          type: integer
-          description: "Validators that reported it late in this epoch."
-        silentEpochs:
-          type: integer
-          description: "Consecutive epochs in which nothing from its lane was ordered."
-        rounds:
-          type: integer
-        absent:
-          type: integer
-          description: "Index rounds without a price from it."
-        far:
-          type: integer
-          description: "Rounds in which its price was an outlier."
-    StandbyValidator:
-      type: object
-      required: [name, publicKey, address, state, nominations, restEpochs, removals, failures, leavesSeat, operatorName, network, country]
-      properties:
-        name:
-          type: string
-        publicKey:
-          $ref: "#/components/schemas/Hash"
-        address:
-          type: string
-        state:
-          type: string
-          enum: [nominated, standby, resting, ready]
-        nominations:
-          type: integer
-        restEpochs:
-          type: integer
-          description: "Epochs of cooldown before it can declare itself ready."
-        removals:
-          type: integer
-          description: "Number of times it was demoted to standby."
-        failures:
-          type: integer
-          description: "Number of resharings with it that failed."
-        operatorKey:
-          type: string
-          description: "The key that votes in place of the identity key; absent if there is none."
-        attestationKey:
-          type: string
-          description: "The key that will attest deposits and payments for it; absent if there is none."
-        operatorName:
-          type: string
-          description: "Declared by the operator, like the next two fields; empty if not declared."
-        network:
-          type: string
-        country:
-          type: string
-        restriction:
-          type: string
-          description: "A sentence that says why healing would give it no seat of another operator; absent if it would."
-        leavesSeat:
-          type: boolean
-          description: "Whether the seat that it left is vacant."
-    ValidatorChange:
-      type: object
-      required: [id, kind, summary, proposer, approvals, needed, state, waitsFor, proposedAt, approvedAt, scheduledAt, failures, values, stage, awaited, cause]
-      properties:
-        id:
-          type: integer
-        kind:
-          type: string
-          enum: [add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure, correction]
-        values:
-          type: array
-          items:
-            $ref: "#/components/schemas/ChangedValue"
-        summary:
-          type: string
-        proposer:
-          type: string
-          description: "Name of a validator."
-        approvals:
-          type: array
-          items:
-            type: string
-        needed:
-          type: integer
-        state:
-          type: string
-          enum: [open, approved, scheduled, ready]
-        waitsFor:
-          type: string
-          description: "A sentence that says what the change is waiting for and, as far as this node knows, why a member has not answered."
-        proposedAt:
-          type: integer
-        approvedAt:
-          type: [integer, "null"]
-        scheduledAt:
-          type: [integer, "null"]
-        failures:
-          type: integer
-          description: "Number of failed key generations for this change. It is dropped after the third or, with seven or more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not count."
-        stage:
-          type: string
-          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
-        awaited:
-          type: array
-          description: "The names of those who hold it up. A newcomer has its proposed name."
-          items:
-            type: string
-        attemptsAllowed:
-          type: integer
-          description: "The failures after which it is dropped at the latest. Only for a change of the committee."
-        cause:
-          type: string
-          enum: [proposal, evidence, health]
-    ChangeOutcome:
-      type: object
-      description: "The latest news of a change of the committee. A validator whose name is not known is called by the beginning of its key, as in validator 1a2b3c4d. An event knows only the name of a newcomer."
-      required: [id, kind, summary, cause, wasApproved, state, absent, height]
-      properties:
-        id:
-          type: integer
-        kind:
-          type: string
-          enum: [add, remove, replace, replaceKey, address, data]
-        summary:
-          type: string
-        cause:
-          type: string
-          enum: [proposal, evidence, health]
-        wasApproved:
-          type: boolean
-          description: "Whether a quorum or a rule had decided it."
-        state:
-          type: string
-          enum: [inForce, retrying, dropped]
-        reason:
-          type: string
-          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits, keyJailed or cannotVote. Others may be added. A change that is in force has none."
-        explanation:
-          type: string
-          description: "The reason and the remedy, in sentences."
-        absent:
-          type: array
-          description: "The names of those for whom the resharing waited in vain, or of the one that cannot vote."
-          items:
-            type: string
-        height:
-          type: integer
-          description: "The block in which it reached this state."
-    OperatorSeats:
-      type: object
-      required: [operatorName, validators, canHaltChain]
-      properties:
-        operatorName:
-          type: string
-        validators:
-          type: array
-          description: "The names of its validators."
-          items:
-            type: string
-        canHaltChain:
-          type: boolean
-          description: "Whether the other validators are fewer than a quorum."
-    GroupKeyState:
-      type: object
-      required: [epoch, groupKey, threshold, holders, generating, pending, failuresInARow, epochBlocks]
-      properties:
-        epoch:
-          type: [integer, "null"]
-        groupKey:
-          type: ["string", "null"]
-        threshold:
-          type: [integer, "null"]
-          description: "Number of shares needed for a signature."
-        holders:
-          type: integer
-        generating:
-          type: [integer, "null"]
-          description: "The epoch for which new shares are being generated."
-        pending:
-          type: boolean
-          description: "New shares are ready and will sign from the next epoch, or from the hand-over to a new set."
-        failuresInARow:
-          type: integer
-        epochBlocks:
-          type: integer
-    WhatIf:
-      type: object
-      required: [account]
-      properties:
-        account:
-          $ref: "#/components/schemas/AccountText"
-        cash:
-          $ref: "#/components/schemas/Decimal"
-        positions:
-          type: array
-          description: "Hypothetical trades. Trades and orders together are limited to 512."
-          items:
-            $ref: "#/components/schemas/SupposedTrade"
-        orders:
-          type: array
-          items:
-            $ref: "#/components/schemas/SupposedOrder"
-        moves:
-          type: array
-          items:
-            $ref: "#/components/schemas/SupposedMove"
-    StressRequest:
-      type: object
-      properties:
-        moves:
-          description: "1 to 256 moves; the built-in ones if omitted."
-          type: array
-          items:
-            $ref: "#/components/schemas/StressMove"
-        top:
-          description: "Owners to list for each move, from 1 to 100; 10 if omitted."
-          type: integer
-    StressMove:
-      type: object
-      required: [name, changes]
-      properties:
-        name:
-          description: "At most 80 bytes."
-          type: string
-        changes:
-          description: "At most one for each underlying: spot from -99% to 900%, volatility within 500%, days from 0 to 365."
-          type: array
-          items:
-            $ref: "#/components/schemas/SupposedMove"
-    StressReport:
-      type: object
-      required: [height, stateRoot, consistency, accounts, positions, stalePrices, moves, protocolVersion, gaps]
-      properties:
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-        accounts:
-          description: "Accounts with positions, a debt or a share of the default fund."
-          type: integer
-        positions:
-          type: integer
-        stalePrices:
-          type: array
-          items:
-            $ref: "#/components/schemas/StressStalePrice"
-        moves:
-          type: array
-          items:
-            $ref: "#/components/schemas/StressOutcome"
-        protocolVersion:
-          type: integer
-        gaps:
-          description: "One for each underlying. Empty before protocol version 4, and without liquidation."
-          type: array
-          items:
-            $ref: "#/components/schemas/StressGap"
-    StressGap:
-      type: object
-      required: [underlying, fall, rise, exposure, allowance, beyond]
-      properties:
-        underlying:
-          type: string
-        fall:
-          description: "The sum of all accounts' debts after a fall of a third. It lags by at most 100 rounds."
-          $ref: "#/components/schemas/Decimal"
-        rise:
-          description: "The same after a rise."
-          $ref: "#/components/schemas/Decimal"
-        exposure:
-          description: "The larger of the two."
-          $ref: "#/components/schemas/Decimal"
-        allowance:
-          description: "The gap allowance in USD."
-          $ref: "#/components/schemas/Decimal"
-        beyond:
-          description: "Whether the exposure exceeds the allowance."
-          type: boolean
-    StressStalePrice:
-      type: object
-      required: [underlying]
-      properties:
-        underlying:
-          type: string
-        ageMilliseconds:
-          description: "Of the oldest price that marks a position; absent if one is missing."
-          type: integer
-    StressOutcome:
-      type: object
-      required: [name, uncovered, accounts, owners, waterfall]
-      properties:
-        name:
-          type: string
-        uncovered:
-          description: "The sum of all negative equity."
-          $ref: "#/components/schemas/Decimal"
-        accounts:
-          description: "Accounts with negative equity."
-          type: integer
-        reaches:
-          description: "The last layer that pays; absent if nothing is uncovered."
-          $ref: "#/components/schemas/StressLayer"
-        owners:
-          description: "Largest loss first."
-          type: array
-          items:
-            $ref: "#/components/schemas/StressOwner"
-        waterfall:
-          type: array
-          items:
-            $ref: "#/components/schemas/StressDraw"
-    StressOwner:
-      type: object
-      required: [owner, uncovered, accounts]
-      properties:
-        owner:
-          $ref: "#/components/schemas/Hash"
-        book:
-          description: "The private book whose pool this is."
-          type: integer
-        uncovered:
-          $ref: "#/components/schemas/Decimal"
-        accounts:
-          type: integer
-    StressDraw:
-      type: object
-      required: [layer, used]
-      properties:
-        layer:
-          $ref: "#/components/schemas/StressLayer"
-        available:
-          description: "Absent for otherTraders, which takes whatever is left."
-          $ref: "#/components/schemas/Decimal"
-        used:
-          $ref: "#/components/schemas/Decimal"
-    StressLayer:
-      description: "From protocol version 4, otherTraders are the winners of the price step (layer 7)."
-      type: string
-      enum: [ownShares, houseCapital, insurance, defaultFund, assessment, otherTraders]
-    SupposedTrade:
-      type: object
-      required: [instrument, quantity]
-      properties:
-        instrument:
-          type: string
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        price:
-          description: "The mark if omitted."
-          $ref: "#/components/schemas/Decimal"
-    SupposedOrder:
-      type: object
-      required: [instrument, side, quantity, price]
-      properties:
-        instrument:
-          type: string
-        side:
-          type: string
-          enum: [buy, sell]
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        price:
-          $ref: "#/components/schemas/Decimal"
-    SupposedMove:
-      type: object
-      required: [underlying]
-      properties:
-        underlying:
-          type: string
-        spot:
-          description: "Relative move of the index and forwards, from -0.99 to 9."
-          $ref: "#/components/schemas/Decimal"
-        volatility:
-          description: "Added to every volatility, from -5 to 5."
-          $ref: "#/components/schemas/Decimal"
-        days:
-          $ref: "#/components/schemas/Decimal"
-    MarginAnswer:
-      type: object
-      required: [account, before, after, covered, coversOutageAddOn, balances, positions, fees, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        before:
-          $ref: "#/components/schemas/Margin"
-        after:
-          $ref: "#/components/schemas/Margin"
-        covered:
-          type: boolean
-          description: "Whether equity covers the initial margin afterwards."
-        coversOutageAddOn:
-          type: boolean
-          description: "Whether it covers the outage add-on as well, which new risk and withdrawals require."
-        accepted:
-          type: boolean
-          description: "Whether the engine would accept the payment, the trades and the orders now, in that order, under all of its rules. The moves have no part in it. Absent for a pool."
-        refusal:
-          type: object
-          description: "Only if accepted is false: the first part of the question that would be refused."
-          required: [part, error]
-          properties:
-            part:
-              type: string
-              description: "cash, positions or orders"
-            index:
-              type: integer
-              description: "The index in that list, starting at 0. Absent for cash."
-            error:
-              $ref: "#/components/schemas/ErrorDetail"
-        balances:
-          type: object
-          properties:
-            USD:
-              $ref: "#/components/schemas/Decimal"
-          additionalProperties:
-            $ref: "#/components/schemas/Decimal"
-        positions:
-          type: array
-          items:
-            $ref: "#/components/schemas/Position"
-        fees:
-          $ref: "#/components/schemas/Decimal"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    Greeks:
-      type: object
-      description: "Greeks of one long contract. vega is per 1.00 of volatility, and theta per year."
-      required: [instrument, price, forward, volatility, days, delta, gamma, vega, theta, vegaPerPoint, thetaPerDay]
-      properties:
-        instrument:
-          type: string
-        quantity:
-          description: "Present only in an account's Greeks."
-          $ref: "#/components/schemas/Decimal"
-        price:
-          $ref: "#/components/schemas/Decimal"
-        forward:
-          $ref: "#/components/schemas/Decimal"
-        volatility:
-          $ref: "#/components/schemas/Decimal"
-        days:
-          $ref: "#/components/schemas/Decimal"
-        delta:
-          $ref: "#/components/schemas/Decimal"
-        gamma:
-          $ref: "#/components/schemas/Decimal"
-        vega:
-          $ref: "#/components/schemas/Decimal"
-        theta:
-          $ref: "#/components/schemas/Decimal"
-        vegaPerPoint:
-          $ref: "#/components/schemas/Decimal"
-        thetaPerDay:
-          $ref: "#/components/schemas/Decimal"
-    InstrumentEvent:
-      type: object
-      description: "A listing, or a change of an option's or future's own state."
-      required: [instrument, underlying, expiry, kind, strike, state, height]
-      properties:
-        instrument:
-          type: string
-        underlying:
-          type: string
-        expiry:
-          $ref: "#/components/schemas/Time"
-        kind:
-          type: string
-        strike:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        state:
-          description: "listed, or the new state. settling means expired."
-          type: string
-        height:
-          type: integer
-    InstrumentSnapshot:
-      type: object
-      description: "Up to 256 instruments. Their states leave out measures and stale prices."
-      required: [height, instruments]
-      properties:
-        height:
-          type: integer
-        instruments:
-          type: array
-          items:
-            $ref: "#/components/schemas/Instrument"
-    MeasureSnapshot:
-      type: object
-      description: "The measures in force. It follows the last instrumentSnapshot."
-      required: [height, measures]
-      properties:
-        height:
-          type: integer
-        measures:
-          type: array
-          items:
-            $ref: "#/components/schemas/Measure"
-    ExpiryGreeks:
-      type: object
-      description: "Every instrument of one expiry. It replaces the last such event."
-      required: [height, underlying, expiry, forward, instruments]
-      properties:
-        height:
-          type: integer
-        underlying:
-          type: string
-        expiry:
-          $ref: "#/components/schemas/Time"
-        forward:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        instruments:
-          type: array
-          items:
-            $ref: "#/components/schemas/MarkedInstrument"
-    MarkedInstrument:
-      type: object
-      description: "The mark and Greeks of one long contract. They are null without a price, and once it has expired."
-      required: [instrument, state, tick, lot, markPrice, volatility, delta, gamma, vegaPerPoint, thetaPerDay]
-      properties:
-        instrument:
-          type: string
-        state:
-          description: "With the effects of the underlying's measures and of stale prices."
-          type: string
-        tick:
-          $ref: "#/components/schemas/Decimal"
-        lot:
-          $ref: "#/components/schemas/Decimal"
-        markPrice:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        volatility:
-          description: "The mark's annual implied volatility; 0 for a future."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        delta:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        gamma:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        vegaPerPoint:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        thetaPerDay:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-    InstrumentGreeks:
-      type: object
-      required: [greeks, height, stateRoot, consistency]
-      properties:
-        greeks:
-          $ref: "#/components/schemas/Greeks"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    AccountGreeks:
-      type: object
-      required: [account, positions, totals, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        positions:
-          type: array
-          items:
-            $ref: "#/components/schemas/Greeks"
-        totals:
-          type: array
-          items:
-            $ref: "#/components/schemas/GreeksTotal"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "linearizable or local"
-    AccountRisk:
-      type: object
-      required: [account, cash, value, margin, levels, unrealised, profit, underlyings, positions, orders, orderCount, triggers, triggerCount, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        cash:
-          $ref: "#/components/schemas/Decimal"
-        value:
-          description: "Cash and all positions at their marks. It differs from margin.equity only for a fully collateralised account."
-          $ref: "#/components/schemas/Decimal"
-        margin:
-          $ref: "#/components/schemas/Margin"
-        levels:
-          description: "From the highest down. Before protocol version 4 there is no stop level."
-          type: array
-          items:
-            $ref: "#/components/schemas/RiskLevel"
-        unrealised:
-          description: "The sum over the positions that have a mark."
-          $ref: "#/components/schemas/Decimal"
-        profit:
-          description: "Null while the history index is off or behind, and for a pool."
-          oneOf:
-            - $ref: "#/components/schemas/RiskProfit"
-            - type: "null"
-        underlyings:
-          description: "Those in which the account has positions or orders."
-          type: array
-          items:
-            $ref: "#/components/schemas/RiskUnderlying"
-        positions:
-          type: array
-          items:
-            $ref: "#/components/schemas/RiskPosition"
-        orders:
-          description: "The oldest 200, without totalFilled."
-          type: array
-          items:
-            $ref: "#/components/schemas/Order"
-        orderCount:
-          type: integer
-        triggers:
-          description: "The oldest 200 stops and take-profits."
-          type: array
-          items:
-            $ref: "#/components/schemas/Trigger"
-        triggerCount:
-          type: integer
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    RiskLevel:
-      type: object
-      required: [level, amount, buffer]
-      properties:
-        level:
-          type: string
-          enum: [initial, maintenance, stop]
-        amount:
-          $ref: "#/components/schemas/Decimal"
-        buffer:
-          description: "Equity less the amount. Negative if the account is below the level."
-          $ref: "#/components/schemas/Decimal"
-    RiskProfit:
-      type: object
-      required: [realised, fees, liquidation, net, since]
-      properties:
-        realised:
-          $ref: "#/components/schemas/Decimal"
-        fees:
-          $ref: "#/components/schemas/Decimal"
-        liquidation:
-          $ref: "#/components/schemas/Decimal"
-        net:
-          description: "Realised and unrealised P&L and liquidation, less fees."
-          $ref: "#/components/schemas/Decimal"
-        since:
-          description: "The time from which the totals count, or null if that is the genesis."
-          type: [string, "null"]
-    RiskPosition:
-      type: object
-      required: [instrument, quantity, averagePrice, markPrice, unrealised, greeks]
-      properties:
-        instrument:
-          type: string
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        averagePrice:
-          $ref: "#/components/schemas/Decimal"
-        markPrice:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        unrealised:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        greeks:
-          description: "Null without a price, and after the expiry."
-          oneOf:
-            - $ref: "#/components/schemas/PositionGreeks"
-            - type: "null"
-    PositionGreeks:
-      type: object
-      description: "Those of one long contract, times the signed quantity."
-      required: [delta, gamma, vegaPerPoint, thetaPerDay]
-      properties:
-        delta:
-          $ref: "#/components/schemas/Decimal"
-        gamma:
-          $ref: "#/components/schemas/Decimal"
-        vegaPerPoint:
-          $ref: "#/components/schemas/Decimal"
-        thetaPerDay:
-          $ref: "#/components/schemas/Decimal"
-    RiskUnderlying:
-      type: object
-      required: [symbol, index, isPriceStale, greeks, outlook]
-      properties:
-        symbol:
-          type: string
-        index:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        isPriceStale:
-          description: "Whether a price that values the positions is missing, in doubt or more than 3 s old."
-          type: boolean
-        greeks:
-          oneOf:
-            - $ref: "#/components/schemas/GreeksTotal"
-            - type: "null"
-        outlook:
-          description: "Null without an index, and while the node computes the first one."
-          oneOf:
-            - $ref: "#/components/schemas/RiskOutlook"
-            - type: "null"
-    RiskOutlook:
-      type: object
-      description: "What a move of this underlying alone would do."
-      required: [scenario, limits, today, expiry, atExpiry, height, isOutdated]
-      properties:
-        scenario:
-          description: "Null if no scenario loses, and for a fully collateralised account."
-          oneOf:
-            - $ref: "#/components/schemas/RiskScenario"
-            - type: "null"
-        limits:
-          description: "An outdated outlook leaves out a level that equity was below then, and has regained since."
-          type: array
-          items:
-            $ref: "#/components/schemas/RiskLimit"
-        today:
-          description: "The account's value against the index, ascending by price."
-          type: array
-          items:
-            $ref: "#/components/schemas/RiskPoint"
-        expiry:
-          description: "The first expiry of the positions, such as 27MAR26. Null if there are only orders."
-          type: [string, "null"]
-        atExpiry:
-          description: "The value at that expiry, if the index goes to each price and stays there."
-          type: array
-          items:
-            $ref: "#/components/schemas/RiskPoint"
-        height:
-          description: "The state that it was computed from."
-          type: integer
-        isOutdated:
-          description: "Whether the account or the prices have changed since, and the next outlook is not ready."
-          type: boolean
-    RiskScenario:
-      type: object
-      description: "The outcome that sets the initial margin, with the worst of the open orders filled."
-      required: [kind, description, loss]
-      properties:
-        kind:
-          type: string
-          enum: [move, tail, skew, termStructure, dayPasses, basis, smileShapes, between, premiums]
-        description:
-          description: "A clause in English, which may change between releases."
-          type: string
-        loss:
-          description: "As it counts in the margin."
-          $ref: "#/components/schemas/Decimal"
-    RiskLimit:
-      type: object
-      description: "The nearest moves that take equity below a level. A side is null if no move from -99 % to +900 % does so. Both are null if equity is below the level already."
-      required: [level, fall, rise]
-      properties:
-        level:
-          type: string
-          enum: [initial, maintenance, stop]
-        fall:
-          oneOf:
-            - $ref: "#/components/schemas/RiskMove"
-            - type: "null"
-        rise:
-          oneOf:
-            - $ref: "#/components/schemas/RiskMove"
-            - type: "null"
-    RiskMove:
-      type: object
-      required: [price, change]
-      properties:
-        price:
-          $ref: "#/components/schemas/Decimal"
-        change:
-          description: "The distance from the present index, as a fraction of it."
-          $ref: "#/components/schemas/Decimal"
-    RiskPoint:
-      type: object
-      required: [price, value]
-      properties:
-        price:
-          $ref: "#/components/schemas/Decimal"
-        value:
-          $ref: "#/components/schemas/Decimal"
-    Survival:
-      type: object
-      required: [account, reactionMilliseconds, hedge, liquidation, reason, markets, latency, height, stateRoot, consistency]
-      properties:
-        account:
-          $ref: "#/components/schemas/Hash"
-        reactionMilliseconds:
-          type: integer
-        hedge:
-          description: "Equity stays at or above the maintenance margin until a hedge is final."
-          oneOf:
-            - $ref: "#/components/schemas/SurvivalFigure"
-            - type: "null"
-        liquidation:
-          description: "Equity stays at or above zero until a liquidation has run all its stages."
-          oneOf:
-            - $ref: "#/components/schemas/SurvivalFigure"
-            - type: "null"
-        reason:
-          type: [string, "null"]
-          description: "Why a figure is null: stale prices, or a network that does not liquidate."
-        markets:
-          type: array
-          description: "Empty if prices are stale or cannot hurt the account."
-          items:
-            $ref: "#/components/schemas/SurvivalMarket"
-        latency:
-          $ref: "#/components/schemas/SurvivalLatency"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    SurvivalFigure:
-      type: object
-      required: [buffer, moveUp, moveDown, probability, stressed, underlyings]
-      properties:
-        buffer:
-          description: "Equity above the level, in USD; negative if it is below already."
-          $ref: "#/components/schemas/Decimal"
-        moveUp:
-          description: "The nearest log move that exhausts the buffer; null if none does up to +900 %."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        moveDown:
-          description: "The same downwards, not positive; null if none does down to -99 %."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        probability:
-          description: "Of survival, rounded down to twelve places."
-          $ref: "#/components/schemas/Decimal"
-        stressed:
-          description: "The same at three times the volatility, after the worse volatility shock."
-          $ref: "#/components/schemas/Decimal"
-        underlyings:
-          type: array
-          description: "The moves that exhaust each underlying's share of the buffer."
-          items:
-            $ref: "#/components/schemas/SurvivalMoves"
-    SurvivalMoves:
-      type: object
-      required: [underlying, moveUp, moveDown, indexUp, indexDown]
-      properties:
-        underlying:
-          type: string
-        moveUp:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        moveDown:
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        indexUp:
-          description: "The index after moveUp."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        indexDown:
-          description: "The index after moveDown."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-    SurvivalMarket:
-      type: object
-      required: [underlying, index, volatility, priceAgeMilliseconds]
-      properties:
-        underlying:
-          type: string
-        index:
-          $ref: "#/components/schemas/Decimal"
-        volatility:
-          description: "The larger of implied and realised, annualised."
-          $ref: "#/components/schemas/Decimal"
-        priceAgeMilliseconds:
-          type: integer
-    SurvivalLatency:
-      type: object
-      required: [source, samples, p50Milliseconds, maxMilliseconds]
-      properties:
-        source:
-          type: string
-          description: "The last day's probes; else the node's latest orders; else one second."
-          enum: [probes, orders, assumed]
-        samples:
-          type: integer
-        p50Milliseconds:
-          type: number
-        maxMilliseconds:
-          type: number
-    GreeksTotal:
-      type: object
-      required: [underlying, delta, deltaValue, gamma, vegaPerPoint, thetaPerDay]
-      properties:
-        underlying:
-          type: string
-        delta:
-          $ref: "#/components/schemas/Decimal"
-        deltaValue:
-          description: "Delta times the index, in USD."
-          $ref: "#/components/schemas/Decimal"
-        gamma:
-          $ref: "#/components/schemas/Decimal"
-        vegaPerPoint:
-          $ref: "#/components/schemas/Decimal"
-        thetaPerDay:
-          $ref: "#/components/schemas/Decimal"
-    FeedList:
-      type: object
-      required: [marketTime, protocolVersion, underlyings, time]
-      properties:
-        time:
-          $ref: "#/components/schemas/Time"
-        marketTime:
-          $ref: "#/components/schemas/Time"
-        protocolVersion:
-          type: integer
-        underlyings:
-          type: array
-          items:
-            $ref: "#/components/schemas/FeedUnderlying"
-    FeedUnderlying:
-      type: object
-      required: [name, index, time, expiries]
-      properties:
-        name:
-          type: string
-        index:
-          type: [string, "null"]
-          description: "The network's latest index in USD; null before the first round."
-        time:
-          type: [string, "null"]
-          description: "The real time of that index."
-        expiries:
-          type: array
-          description: "Every listed expiry that has not passed."
-          items:
-            $ref: "#/components/schemas/FeedExpiry"
-    FeedExpiry:
-      type: object
-      required: [expiry, average]
-      properties:
-        expiry:
-          $ref: "#/components/schemas/Time"
-        average:
-          type: [string, "null"]
-          description: "The time-weighted average of the index since the settlement window opened; null until then."
-    FeedAnswer:
-      type: object
-      required: [accepted, refused, totals]
-      properties:
-        accepted:
-          type: integer
-        refused:
-          type: array
-          items:
-            $ref: "#/components/schemas/RefusedLine"
-        totals:
-          type: object
-          description: "Lines by verdict since the node started."
-          additionalProperties:
-            type: integer
-    RefusedLine:
-      type: object
-      required: [line, reason, message]
-      properties:
-        line:
-          type: integer
-          description: "Line number in the request, starting at 1 and ignoring blank lines."
-        reason:
-          type: string
-          description: "malformed, unlisted, stale, early or wild"
-        message:
-          type: string
-    Events:
-      type: object
-      required: [events, from, to, next, first, head, stateRoot, consistency]
-      properties:
-        events:
-          type: array
-          items:
-            $ref: "#/components/schemas/LedgerEvent"
-        from:
-          type: integer
-        to:
-          type: integer
-          description: "The last height scanned."
-        next:
-          type: [integer, "null"]
-          description: "The height for the next page; null at the end of the requested range."
-        first:
-          type: integer
-          description: "The oldest height in this ledger."
-        head:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "local"
-    LedgerEvent:
-      type: object
-      description: "One account's side of an event. Fields that do not apply to its type are omitted."
-      required: [height, time, sequence, type, account]
-      properties:
-        height:
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-        sequence:
-          type: integer
-          description: "The event's sequence number in the chain. Both sides of a trade have the same."
-        type:
-          type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, measure, validatorChange, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/operations/http.md)"
-        account:
-          $ref: "#/components/schemas/Hash"
-        counterparty:
-          $ref: "#/components/schemas/Hash"
-        instrument:
-          type: string
-        quantity:
-          description: "Positive if bought, negative if sold. For a settlement, the position that it ends."
-          $ref: "#/components/schemas/Decimal"
-        price:
-          $ref: "#/components/schemas/Decimal"
-        amount:
-          description: "Positive if received, negative if paid, excluding the fee. Omitted for a futures trade, whose realised P&L is a gain event."
-          $ref: "#/components/schemas/Decimal"
-        fee:
-          $ref: "#/components/schemas/Decimal"
-        trade:
-          type: integer
-        order:
-          type: string
-        role:
-          type: string
-          description: "taker or maker"
-        detail:
-          type: string
-          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope or a change, or the kind of a private book's event."
-        outageAddOn:
-          description: "Only for that type, whose account is the house's external one."
-          $ref: "#/components/schemas/OutageAddOnEvent"
-        measure:
-          description: "Only for the type measure."
-          $ref: "#/components/schemas/Measure"
-        marketChange:
-          description: "Only for that type, whose account is the house's external one."
-          $ref: "#/components/schemas/MarketChange"
-        validatorChange:
-          description: "Only for that type, whose account is the house's external one."
-          $ref: "#/components/schemas/ChangeOutcome"
-        seal:
-          description: "Only for the events of sealed orders. Those of a whole batch have the account that holds the fees."
-          $ref: "#/components/schemas/SealEvent"
-        interchain:
-          description: "Only for the events of swaps, links and shards. One that concerns no user has the escrow account."
-          $ref: "#/components/schemas/InterchainEvent"
-        privateBook:
-          description: "Only for the events of private books. One that concerns no user has the pool's account."
-          $ref: "#/components/schemas/PrivateBookEvent"
-    Reliability:
-      type: object
-      required: [summary, probes, probeWindow, timeline, predictionError, deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
-      properties:
-        summary:
-          type: string
-          description: "The result in words, which leads with any outage or halt; its wording may change."
-        probes:
-          type: array
-          items:
-            $ref: "#/components/schemas/ProbeDeadline"
-          description: "Empty on an observer."
-        probeWindow:
-          oneOf:
-            - $ref: "#/components/schemas/ProbeWindow"
-            - type: "null"
-          description: "Null on an observer."
-        timeline:
-          oneOf:
-            - $ref: "#/components/schemas/ReliabilityTimeline"
-            - type: "null"
-          description: "Null on an observer."
-        downtime:
-          $ref: "#/components/schemas/ObserverDowntime"
-        predictionError:
-          oneOf:
-            - $ref: "#/components/schemas/PredictionError"
-            - type: "null"
-          description: "Null until a prediction has been compared with a minute of probes."
-        deadlines:
-          type: array
-          items:
-            $ref: "#/components/schemas/ReliabilityDeadline"
-        final:
-          $ref: "#/components/schemas/LatencyQuantiles"
-        proven:
-          $ref: "#/components/schemas/LatencyQuantiles"
-        window:
-          $ref: "#/components/schemas/ReliabilityWindow"
-        blocks:
-          $ref: "#/components/schemas/ReliabilityBlocks"
-        predicted:
-          type: array
-          description: "Predictions from link measurements; empty on an observer, without a quorum, and above 31 validators."
-          items:
-            $ref: "#/components/schemas/ReliabilityPrediction"
-        structure:
-          $ref: "#/components/schemas/ReliabilityStructure"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "Always local, because the samples are this node's own."
-    ProbeDeadline:
-      type: object
-      description: "The share of probes that were final within a deadline, from 0 to 1, with its 95 % interval; null before the first probe."
-      required: [milliseconds, share, low, high, effectiveSamples]
-      properties:
-        milliseconds:
-          type: integer
-        share:
-          type: [string, "null"]
-        low:
-          type: [string, "null"]
-        high:
-          type: [string, "null"]
-        effectiveSamples:
-          type: number
-          description: "The seconds probed, divided by the larger of 60 and twice the longest run of failures."
-    ObserverDowntime:
-      type: object
-      description: "The time for which an observer could not serve. It is absent on a validator, and until the observer has first served."
-      required: [name, recordedSeconds, seconds, stoppedSeconds, pausedSeconds, cutOffSeconds, availableShare]
-      properties:
-        name:
-          type: string
-          description: "1h or 24h"
-        recordedSeconds:
-          type: integer
-          description: "How much of the window the observer has a record of."
-        seconds:
-          type: integer
-          description: "The sum of the three causes."
-        stoppedSeconds:
-          type: integer
-          description: "The node was not running."
-        pausedSeconds:
-          type: integer
-          description: "The process was paused, suspended or blocked."
-        cutOffSeconds:
-          type: integer
-          description: "It had no peer, was catching up, or saw no final blocks."
-        availableShare:
-          type: string
-          description: "The share of the recorded seconds without downtime, from 0 to 1, rounded down."
-    ProbeWindow:
-      type: object
-      required: [name, seconds, samples, outcomes, failingSeconds, tradableShare, latency]
-      properties:
-        name:
-          type: string
-          description: "1h or 24h"
-        seconds:
-          type: integer
-          description: "How much of the window the node has probed."
-        samples:
-          type: integer
-        outcomes:
-          $ref: "#/components/schemas/ProbeOutcomes"
-        failingSeconds:
-          type: integer
-          description: "How long probes have now failed without a break."
-        tradableShare:
-          type: ["string", "null"]
-          description: "The share of time in which the market was open and a probe was final within 3 s, as a decimal from 0 to 1. Null before the first probe."
-        latency:
-          oneOf:
-            - $ref: "#/components/schemas/LatencyQuantiles"
-            - type: "null"
-          description: "A quantile that falls on a failed probe is infinite, and null. The whole object is null before the first probe."
-    ProbeOutcomes:
-      type: object
-      description: "Probes by outcome. Refused, missed, unfinished and down are failures."
-      required: [measured, carried, pending, refused, missed, unfinished, down]
-      properties:
-        measured:
-          type: integer
-        carried:
-          type: integer
-          description: "Not sent: the latency is inferred from other probes and blocks."
-        pending:
-          type: integer
-        refused:
-          type: integer
-        missed:
-          type: integer
-          description: "The process was paused."
-        unfinished:
-          type: integer
-        down:
-          type: integer
-          description: "The node was not running."
-    ReliabilityTimeline:
-      type: object
-      description: "The last 24 hours, whichever window was asked for."
-      required: [milliseconds, intervalSeconds, intervals]
-      properties:
-        milliseconds:
-          type: integer
-          description: "The deadline that `within` counts."
-        intervalSeconds:
-          type: integer
-        intervals:
-          type: array
-          items:
-            $ref: "#/components/schemas/TimelineInterval"
-          description: "Oldest first; the last one is still open."
-    TimelineInterval:
-      type: object
-      required: [from, samples, within]
-      properties:
-        from:
-          $ref: "#/components/schemas/Time"
-        samples:
-          type: integer
-          description: "Zero if there is no data. Downtime has samples, which failed."
-        within:
-          type: integer
-    PredictionError:
-      type: object
-      description: "Predicted latency against the probes of the following minute, over at most 60 minutes."
-      required: [minutes, minutesWithinTolerance, p50, p90, latest]
-      properties:
-        minutes:
-          type: integer
-        minutesWithinTolerance:
-          type: integer
-          description: "Minutes in which both quantiles were within 20 %."
-        p50:
-          type: [string, "null"]
-          description: "The mean absolute error as a fraction of the observed median; null if no minute had finite values."
-        p90:
-          type: [string, "null"]
-        latest:
-          $ref: "#/components/schemas/PredictionMinute"
-    PredictionMinute:
-      type: object
-      required: [until, samples, p50, p90]
-      properties:
-        until:
-          $ref: "#/components/schemas/Time"
-        samples:
-          type: integer
-        p50:
-          $ref: "#/components/schemas/PredictionPair"
-        p90:
-          $ref: "#/components/schemas/PredictionPair"
-    PredictionPair:
-      type: object
-      description: "Null stands for an infinite latency."
-      required: [predictedMilliseconds, observedMilliseconds, error]
-      properties:
-        predictedMilliseconds:
-          type: [number, "null"]
-        observedMilliseconds:
-          type: [number, "null"]
-        error:
-          type: [string, "null"]
-          description: "(predicted - observed) / observed"
-    Concentration:
-      type: object
-      description: "Validators that declare nothing form one group."
-      required: [by, toStop, toBreak, effectiveGroups]
-      properties:
-        by:
-          type: string
-          description: "operator, host, network, country or version"
-        toStop:
-          type: integer
-          description: "The fewest groups whose failure halts the network."
-        toBreak:
-          type: integer
-          description: "The fewest groups that hold more than f seats."
-        effectiveGroups:
-          type: number
-          description: "One over the sum of the groups' squared shares of seats."
-    ReliabilityDeadline:
-      type: object
-      required: [milliseconds, samples, final, proven]
-      properties:
-        milliseconds:
-          type: integer
-        samples:
-          type: integer
-          description: "Transactions that are old enough to be judged; the same for every deadline."
-        final:
-          $ref: "#/components/schemas/ReliabilityShare"
-        proven:
-          $ref: "#/components/schemas/ReliabilityShare"
-    ReliabilityShare:
-      type: object
-      description: "A share from 0 to 1 with its 95 % Wilson confidence interval; null without samples."
-      required: [within, share, low, high]
-      properties:
-        within:
-          type: integer
-        share:
-          type: ["string", "null"]
-        low:
-          type: ["string", "null"]
-        high:
-          type: ["string", "null"]
-    LatencyQuantiles:
-      type: object
-      required: [p50Milliseconds, p90Milliseconds, p99Milliseconds, p999Milliseconds]
-      properties:
-        p50Milliseconds:
-          type: [number, "null"]
-        p90Milliseconds:
-          type: [number, "null"]
-        p99Milliseconds:
-          type: [number, "null"]
-        p999Milliseconds:
-          type: [number, "null"]
-    ReliabilityWindow:
-      type: object
-      required: [samples, clients, own, seconds, unfinished, refused, confidence]
-      properties:
-        samples:
-          type: integer
-        clients:
-          type: integer
-        own:
-          type: integer
-          description: "The validator's own price observations, one per round."
-        seconds:
-          type: number
-        unfinished:
-          type: integer
-        refused:
-          type: integer
-          description: "Transactions rejected since the node started. They are not samples."
-        confidence:
-          type: string
-    ReliabilityBlocks:
-      type: object
-      required: [meanIntervalMilliseconds, p99IntervalMilliseconds, final, fast, viewsEntered, viewsSkipped]
-      properties:
-        meanIntervalMilliseconds:
-          type: [number, "null"]
-        p99IntervalMilliseconds:
-          type: [number, "null"]
-        final:
-          type: integer
-          description: "Counted since the node started, like the following fields."
-        fast:
-          type: integer
-        viewsEntered:
-          type: integer
-        viewsSkipped:
-          type: integer
-    ReliabilityPrediction:
-      type: object
-      required: [scenario, down, pathsMilliseconds, p50Milliseconds, p90Milliseconds, deadlines]
-      properties:
-        scenario:
-          type: string
-          description: "now, oneDown (one more validator down than now) or faultyDown (f validators down)"
-        down:
-          type: array
-          description: "The validators that are down in this scenario, chosen for the worst case."
-          items:
-            type: string
-        pathsMilliseconds:
-          type: [number, "null"]
-          description: "The mean part of the finality latency spent on network paths; null if nothing would become final."
-        p50Milliseconds:
-          type: [number, "null"]
-          description: "The predicted median latency; null if it is infinite."
-        p90Milliseconds:
-          type: [number, "null"]
-        deadlines:
-          type: array
-          items:
-            $ref: "#/components/schemas/PredictedShare"
-    PredictedShare:
-      type: object
-      required: [milliseconds, final]
-      properties:
-        milliseconds:
-          type: integer
-        final:
-          type: ["string", "null"]
-          description: "From 0 to 1; null without samples."
-    ReliabilityStructure:
-      type: object
-      required: [validators, hosts, faulty, quorum, fastQuorum, reached, spare, toStop, toBreak, operators, networks, countries, versions, concentration]
-      properties:
-        concentration:
-          type: array
-          items:
-            $ref: "#/components/schemas/Concentration"
-        validators:
-          type: integer
-        hosts:
-          type: integer
-          description: "Number of distinct host names or addresses in the genesis."
-        faulty:
-          type: integer
-        quorum:
-          type: integer
-        fastQuorum:
-          type: integer
-        reached:
-          type: integer
-        spare:
-          type: integer
-          description: "How many of the reachable validators can still be lost."
-        toStop:
-          $ref: "#/components/schemas/Fewest"
-        toBreak:
-          $ref: "#/components/schemas/Fewest"
-        operators:
-          type: array
-          description: "Validators grouped by the operator declared in the genesis or a validator change, largest group first. networks, countries and versions are grouped likewise."
-          items:
-            $ref: "#/components/schemas/ValidatorGroup"
-        networks:
-          type: array
-          items:
-            $ref: "#/components/schemas/ValidatorGroup"
-        countries:
-          type: array
-          items:
-            $ref: "#/components/schemas/ValidatorGroup"
-        versions:
-          type: array
-          items:
-            $ref: "#/components/schemas/ValidatorGroup"
-    ValidatorGroup:
-      type: object
-      required: [name, validators]
-      properties:
-        name:
-          type: string
-          description: "Empty for validators that declare nothing."
-        validators:
-          type: integer
-    Fewest:
-      type: object
-      required: [validators, hosts, operators]
-      properties:
-        validators:
-          type: integer
-        hosts:
-          type: integer
-        operators:
-          type: [integer, "null"]
-          description: "Null unless every validator declares its operator."
-    Block:
-      type: object
-      required: [height, hash, parent, stateRoot, timestamp, view, leader, leaderBy, transactions, consistency]
-      properties:
-        height:
-          type: integer
-        hash:
-          $ref: "#/components/schemas/Hash"
-        parent:
-          $ref: "#/components/schemas/Hash"
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        timestamp:
-          $ref: "#/components/schemas/Time"
-        view:
-          type: integer
-        leader:
-          type: integer
-        leaderBy:
-          $ref: "#/components/schemas/LeaderBy"
-        transactions:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-          description: "The requested level. A final block never changes."
-        proof:
-          $ref: "#/components/schemas/BlockProof"
-    BlockProof:
-      type: object
-      description: "The certificate that covers the block, and the headers from the block's own up to the certified one. There are no headers if the block has its own certificate."
-      required: [headers, certificate]
-      properties:
-        headers:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hex"
-        certificate:
-          $ref: "#/components/schemas/Certificate"
-    Receipt:
-      type: object
-      required: [transaction, height, index, stateRoot, status, orders, fills, proof, error]
-      properties:
-        transaction:
-          $ref: "#/components/schemas/Hash"
-        height:
-          type: [integer, "null"]
-        index:
-          type: [integer, "null"]
-          description: "Position in its block's execution order."
-        stateRoot:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        status:
-          type: string
-          description: "final, accepted, queued, rejected or unknown"
-        orders:
-          type: array
-          items:
-            $ref: "#/components/schemas/ReceiptOrder"
-        fills:
-          type: array
-          items:
-            $ref: "#/components/schemas/Fill"
-        fee:
-          description: "The sum of the fees of the fills; absent until the transaction has executed."
-          $ref: "#/components/schemas/Decimal"
-        withdrawals:
-          type: array
-          description: "Numbers of the withdrawals that it requested, if any."
-          items:
-            type: integer
-        combos:
-          type: array
-          description: "Names of the combos that it created, if any."
-          items:
-            type: string
-        refused:
-          type: array
-          description: "The rejected actions of a best-effort transaction, if any."
-          items:
-            type: object
-            required: [action, error]
-            properties:
-              action:
-                type: integer
-                description: "The action's index in the transaction, starting at 0."
-              error:
-                $ref: "#/components/schemas/ErrorDetail"
-        duplicateOf:
-          description: "With duplicateClientId: the transaction that has the client ID."
-          $ref: "#/components/schemas/Hash"
-        figures:
-          $ref: "#/components/schemas/RejectionFigures"
-        payments:
-          type: array
-          description: "Not proven: the amount and the account of each executed action that moves money. Left out if there is none."
-          items:
-            type: object
-            required: [action, kind, amount, account]
-            properties:
-              action:
-                type: integer
-                description: The index of the action in its transaction.
-              kind:
-                type: string
-                description: Such as deposit, withdrawal or transfer. Later versions may add kinds.
-              amount:
-                $ref: "#/components/schemas/Decimal"
-              account:
-                $ref: "#/components/schemas/Hash"
-              recipient:
-                $ref: "#/components/schemas/Hash"
-        newAccounts:
-          type: array
-          description: "Only in the answer to a submission, and not proven: accounts that its deposits opened (from protocol version 4), or will open once a quorum has attested them."
-          items:
-            $ref: "#/components/schemas/Hash"
-        stopWarnings:
-          type: array
-          description: "Only in the answer to a submission, and not proven: stop and take-profit orders that outlast a position which it closed, reversed or opened."
-          items:
-            type: object
-            required: [instrument, kind, onceFilled, orders, message]
-            properties:
-              instrument:
-                type: string
-              kind:
-                type: string
-                enum: [remains, applies]
-                description: "remains: the position is closed, and the orders go on waiting. applies: the position is new, and the orders are older."
-              onceFilled:
-                type: boolean
-                description: "True if that happens only once the transaction's resting order has filled."
-              orders:
-                type: array
-                items:
-                  type: string
-              message:
-                type: string
-        remaining:
-          type: object
-          description: "Only in the answer to a revocation, and not proven: what the key still has open on the account."
-          required: [orders, triggers, unattributed]
-          properties:
-            orders:
-              type: integer
-            triggers:
-              type: integer
-            unattributed:
-              type: integer
-              description: "Orders and triggers from before protocol version 4, which any key may have placed."
-        sealed:
-          $ref: "#/components/schemas/SealedReceipt"
-        proof:
-          oneOf:
-            - $ref: "#/components/schemas/Certificate"
-            - type: "null"
-        error:
-          oneOf:
-            - $ref: "#/components/schemas/ErrorDetail"
-            - type: "null"
-        consistency:
-          type: string
-          description: "Present only in the response to a read."
-    ReceiptOrder:
-      type: object
-      required: [id, instrument, price, filled, remaining, state, error]
-      properties:
-        id:
-          type: string
-          description: "0 for a rejected order, which has no id."
-        clientId:
-          description: "Absent if the order has none."
-          type: string
-        instrument:
-          type: string
-        price:
-          type: ["string", "null"]
-          description: "The price at which the remainder rests; null if nothing rests."
-        filled:
-          $ref: "#/components/schemas/Decimal"
-          description: "What this transaction has traded of the order. For one that a cancel has removed, what it had filled before."
-        remaining:
-          $ref: "#/components/schemas/Decimal"
-        state:
-          type: string
-        error:
-          type: ["string", "null"]
-          description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
-        rule:
-          $ref: "#/components/schemas/BindingRule"
-        deposit:
-          $ref: "#/components/schemas/GapDeposit"
-        side:
-          description: "buy or sell. Absent for a cancel, an amendment that did not trade, and a sealed order that neither traded nor rests. The proof does not cover the side of a sealed order without fills."
-          type: string
-    Fill:
-      type: object
-      required: [instrument, price, quantity, maker, side, fee, trade]
-      properties:
-        instrument:
-          type: string
-        price:
-          $ref: "#/components/schemas/Decimal"
-        quantity:
-          $ref: "#/components/schemas/Decimal"
-        maker:
-          type: string
-          description: "The account of the resting order."
-        side:
-          description: "The sender's side: buy or sell."
-          type: string
-        fee:
-          description: "The sender's fee."
-          $ref: "#/components/schemas/Decimal"
-        trade:
-          type: integer
-        order:
-          description: "The sender's order; absent for a negotiated trade."
-          type: string
-    Certificate:
-      type: object
-      description: "A group certificate. docs/spec/cryptography/proofs.md explains how to verify it."
-      required: [height, header, headerHash, stateRoot, message, signature, groupKey, votes, chainId, certificate, epoch, view, receipt]
-      properties:
-        height:
-          type: integer
-        header:
-          $ref: "#/components/schemas/Hex"
-        headerHash:
-          $ref: "#/components/schemas/Hash"
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        message:
-          type: string
-          description: "The signed message, for Ed25519-verify(groupKey, message, signature)."
-        signature:
-          $ref: "#/components/schemas/Hex"
-        groupKey:
-          $ref: "#/components/schemas/Hash"
-        epoch:
-          type: integer
-        view:
-          type: integer
-        votes:
-          type: array
-          items:
-            $ref: "#/components/schemas/Vote"
-        chainId:
-          $ref: "#/components/schemas/Hash"
-        certificate:
-          oneOf:
-            - $ref: "#/components/schemas/Hex"
-            - type: "null"
-          description: "Canonical bytes of the quorum certificate, if votes were requested."
-        receipt:
-          oneOf:
-            - $ref: "#/components/schemas/ReceiptInclusion"
-            - type: "null"
-        earlierReceipt:
-          description: "In place of receipt, if the receipt's block has no certificate of its own."
-          $ref: "#/components/schemas/ReceiptInclusion"
-        consistency:
-          type: string
-          description: "Present only in the response to a read, and not in a proof."
-    ReceiptInclusion:
-      type: object
-      description: "Present only in a receipt proof: the receipt's Merkle path to the state root."
-      required: [outcome, record, recordPath, path]
-      properties:
-        outcome:
-          $ref: "#/components/schemas/Hex"
-        record:
-          $ref: "#/components/schemas/Hex"
-        recordPath:
-          $ref: "#/components/schemas/Hex"
-        path:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        signed:
-          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it is sealed, pruned or out of reach."
-          $ref: "#/components/schemas/Hex"
-        headers:
-          type: array
-          description: "Only in earlierReceipt: the headers that lead up to the certified one."
-          items:
-            $ref: "#/components/schemas/Hex"
-        roots:
-          type: object
-          description: "Only if no header names the root after the receipt's block: the record of recent roots in the state at height."
-          required: [height, value, path]
-          properties:
-            height:
-              type: integer
-            value:
-              $ref: "#/components/schemas/Hex"
-            path:
-              $ref: "#/components/schemas/Hex"
-    Vote:
-      type: object
-      required: [validator, publicKey, message, signature]
-      properties:
-        validator:
-          type: integer
-        publicKey:
-          $ref: "#/components/schemas/Hash"
-        message:
-          type: string
-          description: "The message that this validator signed, which any Ed25519 library can verify."
-        signature:
-          $ref: "#/components/schemas/Hex"
-    Proof:
-      type: object
-      required: [records, stateRoot, certificate]
-      properties:
-        totals:
-          description: "Only for a delayed withdrawal: the record with the engine's time."
-          $ref: "#/components/schemas/ProvenRecord"
-        solvency:
-          type: object
-          description: "Proves that the account's balance is included in the house's total liabilities; omitted if the account does not exist."
-          required: [owed, held, accounts, path]
-          properties:
-            owed:
-              $ref: "#/components/schemas/Decimal"
-            held:
-              $ref: "#/components/schemas/Decimal"
-            accounts:
-              type: integer
-            path:
-              $ref: "#/components/schemas/Hex"
-        records:
-          type: array
-          items:
-            $ref: "#/components/schemas/ProvenRecord"
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        certificate:
-          $ref: "#/components/schemas/Certificate"
-    ProvenRecord:
-      type: object
-      description: "value is null in a proof of absence."
-      required: [table, key, value, path]
-      properties:
-        table:
-          type: integer
-        key:
-          $ref: "#/components/schemas/Hex"
-        value:
-          oneOf:
-            - $ref: "#/components/schemas/Hex"
-            - type: "null"
-        path:
-          $ref: "#/components/schemas/Hex"
     TransactionBody:
       type: object
       required: [transaction]
@@ -7154,62 +2423,6 @@ components:
         transaction:
           type: string
           description: "The canonical bytes in hexadecimal."
-    Observations:
-      type: object
-      required: [prices, surfaces]
-      properties:
-        prices:
-          type: array
-          items:
-            $ref: "#/components/schemas/IndexObservation"
-        surfaces:
-          type: array
-          items:
-            $ref: "#/components/schemas/SurfaceObservation"
-    IndexObservation:
-      type: object
-      required: [underlying, price]
-      properties:
-        underlying:
-          type: string
-        price:
-          $ref: "#/components/schemas/Decimal"
-    SurfaceObservation:
-      type: object
-      required: [underlying, expiry, forward, volatilities]
-      properties:
-        underlying:
-          type: string
-        expiry:
-          $ref: "#/components/schemas/Time"
-        forward:
-          $ref: "#/components/schemas/Decimal"
-        volatilities:
-          type: array
-          description: "At -3, -2, -1.2816, -0.6745, 0, 0.6745, 1.2816, 2 and 3 standard deviations."
-          minItems: 9
-          maxItems: 9
-          items:
-            $ref: "#/components/schemas/Decimal"
-    BlockEvent:
-      type: object
-      required: [height, hash, stateRoot, view, leaderBy, transactions, timestamp]
-      properties:
-        height:
-          type: integer
-        hash:
-          $ref: "#/components/schemas/Hash"
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        view:
-          type: integer
-        leaderBy:
-          $ref: "#/components/schemas/LeaderBy"
-        transactions:
-          type: integer
-          description: "Number of transactions."
-        timestamp:
-          $ref: "#/components/schemas/Time"
     SpeculativeEvent:
       type: object
       description: "The effects of a block that is executed but not yet final."
@@ -7256,15 +2469,504 @@ components:
           type: integer
         hash:
           $ref: "#/components/schemas/Hash"
-    BookLevelChange:
+    # `make docs` writes everything below from the Swift types. Change those, and not this.
+    Acceptance:
+      description: "What the account will receive from another owner's, once."
       type: object
-      required: [price, quantity]
+      required: [from, positions, cash, until]
       properties:
+        from:
+          $ref: "#/components/schemas/Hash"
+        positions:
+          type: array
+          items:
+            $ref: "#/components/schemas/AcceptancePosition"
+        cash:
+          description: "Negative if the receiver pays."
+          $ref: "#/components/schemas/Decimal"
+        until:
+          $ref: "#/components/schemas/Time"
+    AcceptancePosition:
+      type: object
+      required: [instrument, quantity]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+    Account:
+      type: object
+      required: [account, balances, positions, orders, triggers, margin, fees, delegations, owner, subAccount, subAccounts, acceptances, protections, lease, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        balances:
+          description: "By currency, such as USD."
+          type: object
+          additionalProperties:
+            $ref: "#/components/schemas/Decimal"
+        positions:
+          type: array
+          items:
+            $ref: "#/components/schemas/Position"
+        orders:
+          type: array
+          items:
+            $ref: "#/components/schemas/Order"
+        triggers:
+          description: "Pending stop and take-profit orders."
+          type: array
+          items:
+            $ref: "#/components/schemas/Trigger"
+        margin:
+          $ref: "#/components/schemas/Margin"
+        fees:
+          description: "The account's fees today, in parts per million of the index per contract. Turnover is 0 unless the genesis has fee tiers."
+          $ref: "#/components/schemas/AccountFees"
+        delegations:
+          description: "Keys that may sign for the account."
+          type: array
+          items:
+            $ref: "#/components/schemas/Delegation"
+        owner:
+          description: "For a sub-account, its owner's main account."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        subAccount:
+          description: "For a sub-account, its number."
+          type: [integer, "null"]
+        subAccounts:
+          description: "For a main account, its sub-accounts."
+          type: array
+          items:
+            $ref: "#/components/schemas/SubAccount"
+        acceptances:
+          description: "Position transfers that the account has accepted and is waiting for."
+          type: array
+          items:
+            $ref: "#/components/schemas/Acceptance"
+        protections:
+          description: "Market maker protection per underlying: the limits and their usage."
+          type: array
+          items:
+            $ref: "#/components/schemas/Protection"
+        lease:
+          oneOf:
+            - $ref: "#/components/schemas/Lease"
+            - type: "null"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/Proof"
+    AccountFees:
+      description: "What trades cost the account today, and the turnover that decides it: of its owner, in USD at the index."
+      type: object
+      required: [tier, takerPpm, makerPpm, turnover, turnoverToday]
+      properties:
+        tier:
+          description: "0 below the first tier."
+          type: integer
+        takerPpm:
+          type: integer
+        makerPpm:
+          description: "Negative for a rebate."
+          type: integer
+        turnover:
+          description: "In the days that count for today's tier."
+          $ref: "#/components/schemas/Decimal"
+        turnoverToday:
+          $ref: "#/components/schemas/Decimal"
+    AccountFill:
+      description: "A change of one position."
+      type: object
+      required: [account, kind, instrument, side, price, quantity, fee, role, order, clientId, trade, combo, position, realised, height, time]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        kind:
+          description: "One of trade, comboLeg, negotiated, liquidation, transfer or settlement."
+          type: string
+        instrument:
+          type: string
+        side:
+          $ref: "#/components/schemas/Side"
         price:
+          description: "For a settlement, the payoff of an option or the final price of a future."
           $ref: "#/components/schemas/Decimal"
         quantity:
           $ref: "#/components/schemas/Decimal"
+        fee:
+          $ref: "#/components/schemas/Decimal"
+        role:
+          description: "maker or taker; null without a trade."
+          type: [string, "null"]
+        order:
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        clientId:
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        trade:
+          type: [integer, "null"]
+        combo:
+          description: "The combo that the order was for."
+          type: [string, "null"]
+        position:
+          description: "After the fill; negative if short."
+          $ref: "#/components/schemas/Decimal"
+        realised:
+          description: "Before fees."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+    AccountGap:
+      description: "What an account would owe after a fall or a rise of up to a third, and what all accounts have left of the allowance."
+      type: object
+      required: [underlying, allowance, fallDebt, riseDebt, fallRoom, riseRoom]
+      properties:
+        underlying:
+          type: string
+        allowance:
+          $ref: "#/components/schemas/Decimal"
+        fallDebt:
+          description: "What the account would owe after a fall of up to a third."
+          $ref: "#/components/schemas/Decimal"
+        riseDebt:
+          description: "The same after a rise."
+          $ref: "#/components/schemas/Decimal"
+        fallRoom:
+          description: "By how much the debts of all accounts after a fall may still grow; 0 if the allowance is full."
+          $ref: "#/components/schemas/Decimal"
+        riseRoom:
+          description: "The same after a rise."
+          $ref: "#/components/schemas/Decimal"
+    AccountGreeks:
+      type: object
+      required: [account, positions, totals, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        positions:
+          type: array
+          items:
+            $ref: "#/components/schemas/Greeks"
+        totals:
+          type: array
+          items:
+            $ref: "#/components/schemas/GreeksTotal"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    AccountList:
+      type: object
+      required: [accounts, fromHeight, height, stateRoot, consistency, next]
+      properties:
+        accounts:
+          type: array
+          items:
+            $ref: "#/components/schemas/AccountSummary"
+        fromHeight:
+          description: "Each account was read at one height, from this one to height."
+          type: integer
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        next:
+          description: "The cursor of the next page; null on the last."
+          type: [string, "null"]
+    AccountOrder:
+      description: "An order over its whole life. docs/spec/market/history.md says when a field is null."
+      type: object
+      required: [account, id, clientId, instrument, side, price, quantity, filled, remaining, averagePrice, fee, state, reason, timeInForce, origin, placed, height, time]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        id:
+          $ref: "#/components/schemas/Integer"
+        clientId:
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        instrument:
+          type: string
+        side:
+          oneOf:
+            - $ref: "#/components/schemas/Side"
+            - type: "null"
+        price:
+          description: "The latest limit."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        quantity:
+          description: "Filled plus remaining."
+          $ref: "#/components/schemas/Decimal"
+        filled:
+          description: "Over all amendments."
+          $ref: "#/components/schemas/Decimal"
+        remaining:
+          description: "For a closed order, what was left unfilled."
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        fee:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        state:
+          description: "One of waiting, open, filled, cancelled, expired or rejected."
+          type: string
+        reason:
+          description: "For a cancelled or expired order: requested, `timeInForce`, selfTrade, margin, expiry, reduceOnly, limit, liquidation, protection, lease, band, bookFull or linked. For a rejected trigger: the rejection code."
+          type: [string, "null"]
+        timeInForce:
+          type: [string, "null"]
+        origin:
+          description: "One of order, quote, trigger, sealed, liquidation or forced."
+          type: string
+        placed:
+          $ref: "#/components/schemas/Time"
+        height:
+          description: "The block of its latest change."
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+        changes:
+          description: "Only in a stream: one or more of placed, triggered, amended, filled and closed."
+          type: array
+          items:
+            type: string
+    AccountRisk:
+      type: object
+      required: [account, cash, value, margin, levels, unrealised, profit, underlyings, positions, orders, orderCount, triggers, triggerCount, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        cash:
+          $ref: "#/components/schemas/Decimal"
+        value:
+          description: "Cash and all positions at their marks. It differs from `margin.equity` only if the account is fully collateralised."
+          $ref: "#/components/schemas/Decimal"
+        margin:
+          $ref: "#/components/schemas/Margin"
+        levels:
+          description: "From the highest down. Before protocol version 4 there is no stop level."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskLevel"
+        unrealised:
+          description: "The sum over the positions that have a mark."
+          $ref: "#/components/schemas/Decimal"
+        profit:
+          description: "Null while the history index is off or behind, and for a pool."
+          oneOf:
+            - $ref: "#/components/schemas/RiskProfit"
+            - type: "null"
+        underlyings:
+          description: "Those in which the account has positions or orders."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskUnderlying"
+        positions:
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskPosition"
+        orders:
+          description: "The oldest 200 of `orderCount`, without `totalFilled`."
+          type: array
+          items:
+            $ref: "#/components/schemas/Order"
+        orderCount:
+          type: integer
+        triggers:
+          description: "The oldest 200 of `triggerCount` stops and take-profits."
+          type: array
+          items:
+            $ref: "#/components/schemas/Trigger"
+        triggerCount:
+          type: integer
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    AccountRiskLevelName:
+      type: string
+      enum: [initial, maintenance, stop]
+    AccountSummary:
+      type: object
+      required: [account, address, balance, equity, initial, maintenance, excess, marginUse]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        address:
+          type: string
+        balance:
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        initial:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        excess:
+          $ref: "#/components/schemas/Decimal"
+        marginUse:
+          description: "Initial margin divided by equity, as a decimal. Null if the account is short of margin and has no equity."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    AccountText:
+      description: "An account's hexadecimal ID, or its address in Bech32m."
+      type: string
+      pattern: "^([0-9a-f]{64}|novation1[02-9ac-hj-np-z]{58})$"
+    Activation:
+      type: object
+      required: [version, height, committee]
+      properties:
+        version:
+          type: integer
+        height:
+          description: "The block that migrated the state."
+          type: integer
+        committee:
+          description: "The first committee that runs the version."
+          type: integer
+    Auction:
+      description: "A call auction, and what it would trade if it ended now."
+      type: object
+      required: [reason, until, price, quantity]
+      properties:
+        reason:
+          description: "One of opening, volatility, outage or called."
+          type: string
+        until:
+          $ref: "#/components/schemas/Time"
+        price:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+    BatchOutcome:
+      type: object
+      required: [sheet, height, digest, refusal]
+      properties:
+        sheet:
+          type: integer
+        height:
+          type: integer
+        digest:
+          description: "Of everything that was judged, as `novation verify` prints it; null for a voided batch."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        refusal:
+          description: "A rejection code, or null if the batch was committed."
+          type: [string, "null"]
+    BindingRule:
+      description: "The rule that refuses: cash, initialMargin, outageAddOn, reserve, openGain, stalePrice, debt or gapAllowance. Others may be added. In a receipt it stands beside a code that several rules have. It is not proven, and only the answer to the submission has it."
+      type: string
+    Block:
+      type: object
+      required: [height, hash, parent, stateRoot, timestamp, view, leader, leaderBy, transactions, consistency]
+      properties:
+        height:
+          type: integer
+        hash:
+          $ref: "#/components/schemas/Hash"
+        parent:
+          $ref: "#/components/schemas/Hash"
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        timestamp:
+          $ref: "#/components/schemas/Time"
+        view:
+          type: integer
+        leader:
+          type: integer
+        leaderBy:
+          $ref: "#/components/schemas/LeaderBy"
+        transactions:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        consistency:
+          description: "The requested level. A final block never changes."
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/BlockProof"
+    BlockEvent:
+      type: object
+      required: [height, hash, stateRoot, view, leaderBy, transactions, timestamp]
+      properties:
+        height:
+          type: integer
+        hash:
+          $ref: "#/components/schemas/Hash"
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        view:
+          type: integer
+        leaderBy:
+          $ref: "#/components/schemas/LeaderBy"
+        transactions:
+          description: "Number of transactions."
+          type: integer
+        timestamp:
+          $ref: "#/components/schemas/Time"
+    BlockProof:
+      description: "The certificate that covers the block, and the headers from the block's own up to the certified one. There are no headers if the block has its own certificate."
+      type: object
+      required: [headers, certificate]
+      properties:
+        headers:
+          description: "Canonical bytes from the block's own header to the one before the certificate's; none where that is the block's own."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hex"
+        certificate:
+          $ref: "#/components/schemas/Certificate"
+    Book:
+      type: object
+      required: [instrument, bids, asks, height, stateRoot, consistency]
+      properties:
+        instrument:
+          type: string
+        bids:
+          type: array
+          items:
+            $ref: "#/components/schemas/Level"
+        asks:
+          type: array
+          items:
+            $ref: "#/components/schemas/Level"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
     BookEvent:
+      description: "The levels of a book that have changed, or all of them in a snapshot."
       type: object
       required: [instrument, height, bids, asks]
       properties:
@@ -7273,58 +2975,138 @@ components:
         height:
           type: integer
         sequence:
-          type: integer
           description: "The sequence number of the last change in the chain's events, so gaps are normal; omitted in a snapshot."
+          type: integer
         bids:
-          type: array
           description: "Best first."
+          type: array
           items:
             $ref: "#/components/schemas/BookLevelChange"
         asks:
-          type: array
           description: "Best first."
+          type: array
           items:
             $ref: "#/components/schemas/BookLevelChange"
-    OrdersEvent:
+    BookLevelChange:
+      description: "A quantity of 0 removes the level."
       type: object
-      required: [height, books]
+      required: [price, quantity]
       properties:
-        height:
-          type: integer
-        books:
-          type: array
-          description: "In a snapshot, one book with all its orders. Otherwise, the books that the block changed, with the orders that it touched."
-          items:
-            $ref: "#/components/schemas/OrderBook"
-    OrderBook:
-      type: object
-      required: [instrument, bids, asks]
-      properties:
-        instrument:
-          type: string
-        bids:
-          type: array
-          items:
-            $ref: "#/components/schemas/BookOrder"
-        asks:
-          type: array
-          items:
-            $ref: "#/components/schemas/BookOrder"
-    PriceEvent:
-      type: object
-      required: [underlying, expiry, round, price, height]
-      properties:
-        underlying:
-          type: string
-        expiry:
-          type: ["string", "null"]
-          description: "Null for the index."
-        round:
-          type: integer
         price:
           $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+    BookOrder:
+      description: "The public view of an order."
+      type: object
+      required: [order, price, quantity, priority]
+      properties:
+        order:
+          description: "The order id."
+          $ref: "#/components/schemas/Integer"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          description: "The displayed quantity. In a stream, 0 means that the order was removed."
+          $ref: "#/components/schemas/Decimal"
+        priority:
+          description: "At one price, the lowest value fills first."
+          type: integer
+    Candle:
+      type: object
+      required: [time, open, high, low, close, volume, turnover, trades]
+      properties:
+        time:
+          description: "The start of the interval."
+          $ref: "#/components/schemas/Time"
+        open:
+          $ref: "#/components/schemas/Decimal"
+        high:
+          $ref: "#/components/schemas/Decimal"
+        low:
+          $ref: "#/components/schemas/Decimal"
+        close:
+          $ref: "#/components/schemas/Decimal"
+        volume:
+          description: "Contracts; 0 for an index."
+          $ref: "#/components/schemas/Decimal"
+        turnover:
+          description: "The sum of price times quantity, in USD."
+          $ref: "#/components/schemas/Decimal"
+        trades:
+          type: integer
+    Candles:
+      description: "It includes every block up to height, and may include later ones."
+      type: object
+      required: [name, interval, candles, next, coverage, height, stateRoot, consistency]
+      properties:
+        name:
+          type: string
+        interval:
+          type: string
+        candles:
+          type: array
+          items:
+            $ref: "#/components/schemas/Candle"
+        next:
+          description: "The cursor of the next, older page; null on the last."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
         height:
           type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Certificate:
+      description: "The group's signature on a header and the state after it. docs/spec/cryptography/proofs.md explains how to verify it."
+      type: object
+      required: [height, header, headerHash, stateRoot, message, signature, groupKey, chainId, epoch, view, votes, certificate, receipt]
+      properties:
+        height:
+          type: integer
+        header:
+          $ref: "#/components/schemas/Hex"
+        headerHash:
+          $ref: "#/components/schemas/Hash"
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        message:
+          description: "The signed message, for Ed25519-verify(`groupKey`, message, signature)."
+          type: string
+        signature:
+          description: "The 64-byte group signature on `message`: Ed25519-verify(groupKey, message, signature)."
+          $ref: "#/components/schemas/Hex"
+        groupKey:
+          $ref: "#/components/schemas/Hash"
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        epoch:
+          type: integer
+        view:
+          type: integer
+        votes:
+          description: "The validators' own votes with their keys and bytes, where they were asked for (`votes=true`) and kept."
+          type: array
+          items:
+            $ref: "#/components/schemas/Vote"
+        certificate:
+          description: "Canonical bytes of the quorum certificate, if votes were requested."
+          oneOf:
+            - $ref: "#/components/schemas/Hex"
+            - type: "null"
+        receipt:
+          description: "Only in the proof of a receipt."
+          oneOf:
+            - $ref: "#/components/schemas/ReceiptInclusion"
+            - type: "null"
+        earlierReceipt:
+          description: "In place of `receipt`, if the `receipt`'s block has no certificate of its own."
+          $ref: "#/components/schemas/ReceiptInclusion"
+        consistency:
+          description: "Present only in the response to a read, and not in a proof."
+          $ref: "#/components/schemas/Consistency"
     CertificateEvent:
       type: object
       required: [height, view, epoch, headerHash, stateRoot, signature]
@@ -7340,187 +3122,8 @@ components:
         stateRoot:
           $ref: "#/components/schemas/Hash"
         signature:
-          type: string
           description: "The group signature, 64 bytes in hexadecimal."
-    SettlementEvent:
-      type: object
-      required: [underlying, expiry, price, positions, paid, height]
-      properties:
-        underlying:
-          type: string
-        expiry:
-          $ref: "#/components/schemas/Time"
-        price:
-          $ref: "#/components/schemas/Decimal"
-        positions:
-          type: integer
-        paid:
-          description: "The total paid to the accounts that gained."
-          $ref: "#/components/schemas/Decimal"
-        height:
-          type: integer
-    Sealing:
-      type: object
-      required: [enabled, key, reason, generation, committee, threshold, holders, fee, windowMilliseconds, queued, locked, height, stateRoot, consistency]
-      properties:
-        enabled:
-          type: boolean
-          description: "The parameter sealing. Orders can be sealed only while there is a key as well."
-        key:
-          description: "The key to seal to."
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        reason:
-          type: [string, "null"]
-          description: "Why there is no key: notActive (protocol version 1), disabled, generating, or noGroupKey (the genesis turns key generation off)."
-        generation:
-          type: [integer, "null"]
-          description: "The key's number, which rises with every renewal."
-        committee:
-          type: integer
-          description: "The number of the present committee."
-        threshold:
-          type: [integer, "null"]
-          description: "Validators that together can open an envelope."
-        holders:
-          type: [integer, "null"]
-          description: "Validators that were dealt a share and have not reported its loss."
-        fee:
-          description: "USD for each 256 bytes of an envelope's body."
-          $ref: "#/components/schemas/Decimal"
-        windowMilliseconds:
-          type: integer
-          description: "Minimum time between two batches."
-        queued:
-          type: integer
-          description: "Envelopes that wait for the next batch."
-        locked:
-          type: boolean
-          description: "A batch is closed and not opened yet. Nothing else executes meanwhile."
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-        proof:
-          $ref: "#/components/schemas/Proof"
-    SealedReceipt:
-      type: object
-      description: "Only for an envelope that was admitted to the queue, or refused as badSeal."
-      required: [state, queuedHeight, closedHeight, openedHeight, fee]
-      properties:
-        state:
-          type: string
-          description: "queued, opened, dropped, abandoned or refused"
-        queuedHeight:
-          type: [integer, "null"]
-        closedHeight:
-          type: [integer, "null"]
-          description: "Set once the envelope is in a batch. With the state queued, that batch is locked."
-        openedHeight:
-          type: [integer, "null"]
-        fee:
-          description: "Held while the envelope is queued, and afterwards what stayed paid."
-          $ref: "#/components/schemas/Decimal"
-    SealingStatus:
-      type: object
-      required: [enabled, key, ownShare, queued, locked, lockedMilliseconds, held, batchesOpened, batchesAbandoned]
-      properties:
-        enabled:
-          type: boolean
-        key:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        ownShare:
-          type: [string, "null"]
-          description: "held or missing; null without a key, and on an observer."
-        queued:
-          type: integer
-        locked:
-          type: boolean
-        lockedMilliseconds:
-          type: [integer, "null"]
-          description: "Time since the locked batch closed."
-        held:
-          type: integer
-          description: "Transactions that wait for the locked batch."
-        batchesOpened:
-          type: integer
-          description: "Since this node started."
-        batchesAbandoned:
-          type: integer
-          description: "Since this node started."
-    SealEvent:
-      type: object
-      description: "sealQueued and sealResolved have transaction, account and fee, and sealResolved also refund and state. sealClosed, sealOpened and sealAbandoned have envelopes and closedHeight, and sealClosed also key."
-      required: [height]
-      properties:
-        height:
-          type: integer
-        transaction:
-          $ref: "#/components/schemas/Hash"
-        account:
-          $ref: "#/components/schemas/Hash"
-        fee:
-          description: "Held at sealQueued, and finally paid at sealResolved."
-          $ref: "#/components/schemas/Decimal"
-        refund:
-          $ref: "#/components/schemas/Decimal"
-        state:
-          type: string
-          description: "opened, dropped, abandoned or refused"
-        envelopes:
-          type: integer
-        closedHeight:
-          type: integer
-        key:
-          $ref: "#/components/schemas/Hash"
-    ChainReliability:
-      type: object
-      required: [underlying, status, observedSeconds, openGapSeconds, deadlines, horizonSeconds, addOnPpm, nextAddOnPpm, nextAt, targetPpm, height, stateRoot, consistency]
-      properties:
-        underlying:
-          type: string
-        status:
-          type: string
-          description: "recording, noData (no index price yet) or notActive (protocol version 1)"
-        observedSeconds:
-          type: integer
-          description: "The part of the 30-day window that the record covers."
-        openGapSeconds:
-          type: [integer, "null"]
-          description: "Time since the last counted round. The figures treat this gap as if it ended now."
-        deadlines:
-          type: array
-          description: "For 1, 2, 4 and so on to 2,048 seconds."
-          items:
-            $ref: "#/components/schemas/ChainDeadline"
-        horizonSeconds:
-          type: [integer, "null"]
-          description: "The shortest deadline with at most 2,592 late seconds, or else 2,048."
-        addOnPpm:
-          type: integer
-          description: "The rate in force, in ppm of the value of an account's net delta."
-        nextAddOnPpm:
-          type: integer
-          description: "The rate announced for nextAt. A stressed market cancels a rise."
-        nextAt:
-          type: [string, "null"]
-          description: "The earliest time of the next daily review."
-        targetPpm:
-          type: [integer, "null"]
-          description: "The rate that the horizon calls for, limited by the parameter outageMostPpm."
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-        proof:
-          $ref: "#/components/schemas/Proof"
+          $ref: "#/components/schemas/Hex"
     ChainDeadline:
       type: object
       required: [seconds, lateSeconds, reliabilityPpm]
@@ -7528,50 +3131,1371 @@ components:
         seconds:
           type: integer
         lateSeconds:
-          type: integer
           description: "Seconds from which the next index price was further away than the deadline."
+          type: integer
         reliabilityPpm:
-          type: [integer, "null"]
           description: "The share of the observed seconds that were not late; null while there are none."
-    OutageAddOnEvent:
+          type: [integer, "null"]
+    ChainReliability:
+      description: "How reliably the chain has priced an underlying over 30 days, and the outage add-on that follows (DSR-5 to DSR-8)."
       type: object
-      description: "The rate of the outage add-on in force, or the announced one, has changed."
-      required: [underlying, addOnPpm, nextAddOnPpm, nextAt, height]
+      required: [underlying, status, observedSeconds, openGapSeconds, deadlines, horizonSeconds, addOnPpm, nextAddOnPpm, nextAt, targetPpm, height, stateRoot, consistency]
       properties:
         underlying:
           type: string
+        status:
+          description: "recording, noData (no index price yet) or notActive (protocol version 1)."
+          $ref: "#/components/schemas/ChainReliabilityStatus"
+        observedSeconds:
+          description: "The part of the 30-day window that the record covers."
+          type: integer
+        openGapSeconds:
+          description: "Time since the last counted round. The figures treat this gap as if it ended now."
+          type: [integer, "null"]
+        deadlines:
+          description: "For 1, 2, 4 and so on to 2,048 seconds."
+          type: array
+          items:
+            $ref: "#/components/schemas/ChainDeadline"
+        horizonSeconds:
+          description: "The shortest deadline with at most 2,592 late seconds, or else 2,048."
+          type: [integer, "null"]
         addOnPpm:
-          type: integer
           description: "The rate in force, in ppm of the value of an account's net delta."
-        nextAddOnPpm:
           type: integer
-          description: "The rate announced for nextAt. A stressed market cancels a rise."
+        nextAddOnPpm:
+          description: "The rate announced for `nextAt`. A stressed market cancels a rise."
+          type: integer
         nextAt:
-          $ref: "#/components/schemas/Time"
+          description: "The earliest time of the next daily review."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        targetPpm:
+          description: "The rate that the horizon calls for, limited by the parameter outageMostPpm."
+          type: [integer, "null"]
         height:
           type: integer
-    MarginCallEvent:
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/Proof"
+    ChainReliabilityStatus:
+      description: "`noData`: No index round has completed under version 2. `notActive`: The chain runs version 1."
+      type: string
+      enum: [recording, noData, notActive]
+    ChangeForecast:
       type: object
-      required: [account, equity, maintenance, height]
+      required: [kind, summary, values]
+      properties:
+        kind:
+          type: string
+        summary:
+          type: string
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangedValue"
+        noticeSeconds:
+          description: "Only for market parameters: from the approval until they apply (GOV-2)."
+          type: integer
+        impact:
+          description: "Only for valid market parameters, with impact=true."
+          $ref: "#/components/schemas/ChangeImpact"
+    ChangeImpact:
+      description: "Who would lack margin at present prices, with this change and all that are announced."
+      type: object
+      required: [belowInitial, belowMaintenance, accounts, privateBooks]
+      properties:
+        belowInitial:
+          type: integer
+        belowMaintenance:
+          type: integer
+        accounts:
+          description: "At most 100, those furthest below their maintenance margin first."
+          type: array
+          items:
+            $ref: "#/components/schemas/Shortfall"
+        privateBooks:
+          description: "Books whose member's share would no longer be covered."
+          type: array
+          items:
+            type: integer
+    ChangeOutcome:
+      description: "The latest news of one change of the committee (CHANGE-6). A validator whose name is not known is called by the beginning of its key, as in \"validator 1a2b3c4d\". An event knows only the name of a newcomer, because it is made from its block alone."
+      type: object
+      required: [id, kind, summary, cause, wasApproved, state, absent, height]
+      properties:
+        id:
+          type: integer
+        kind:
+          description: "The kind and the summary are those that the change had while it was pending."
+          type: string
+          enum: [add, remove, replace, replaceKey, address, data]
+        summary:
+          type: string
+        cause:
+          type: string
+          enum: [proposal, evidence, health]
+        wasApproved:
+          description: "Whether a quorum or a rule had decided it."
+          type: boolean
+        state:
+          type: string
+          enum: [inForce, retrying, dropped]
+        reason:
+          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits, keyJailed or cannotVote. Others may be added. A change that is in force has none."
+          type: string
+        explanation:
+          description: "The reason and the remedy, in sentences."
+          type: string
+        absent:
+          description: "The names of those for whom the resharing waited in vain, or of the one that cannot vote."
+          type: array
+          items:
+            type: string
+        height:
+          description: "The block in which it reached this state."
+          type: integer
+    ChangedValue:
+      description: "One value that a change sets."
+      type: object
+      required: [name, old, new]
+      properties:
+        name:
+          type: string
+        old:
+          description: "Null if there is none, and in events other than that of a correction."
+          type: [string, "null"]
+        new:
+          type: string
+    Combo:
+      type: object
+      required: [id, name, legs, tick, lot, volume, markPrice, bestBid, bestAsk, impliedBid, impliedAsk]
+      properties:
+        id:
+          description: "The 64-bit instrument ID of transactions, in decimal."
+          $ref: "#/components/schemas/Integer"
+        name:
+          description: "Such as BTC-COMBO-7; it stands where an instrument is asked for."
+          type: string
+        legs:
+          type: array
+          items:
+            $ref: "#/components/schemas/ComboLeg"
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        volume:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        bestBid:
+          description: "Of orders for the combo itself."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        bestAsk:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        impliedBid:
+          description: "The bid implied by the best orders in the leg books."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        impliedAsk:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    ComboLeg:
+      type: object
+      required: [instrument, ratio]
+      properties:
+        instrument:
+          type: string
+        ratio:
+          description: "Contracts of this leg per combo contract; negative if the combo's buyer sells them."
+          type: integer
+    ComboTradeEvent:
+      description: "All legs of one trade of a combo."
+      type: object
+      required: [combo, price, quantity, takerSide, legs]
+      properties:
+        combo:
+          type: string
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        takerSide:
+          $ref: "#/components/schemas/Side"
+        legs:
+          type: array
+          items:
+            $ref: "#/components/schemas/Trade"
+    Combos:
+      type: object
+      required: [combos, height, stateRoot, consistency]
+      properties:
+        combos:
+          type: array
+          items:
+            $ref: "#/components/schemas/Combo"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    CommitteeKey:
+      description: "A threshold key of the current validators (ASYNC-9). The member is absent while there is no such key."
+      type: object
+      required: [key, generation, threshold, holders]
+      properties:
+        key:
+          $ref: "#/components/schemas/Hash"
+        generation:
+          description: "Rises with every renewal."
+          type: integer
+        threshold:
+          description: "Number of validators that together can use the key."
+          type: integer
+        holders:
+          description: "Validators that were dealt a share and have not reported its loss."
+          type: integer
+    Concentration:
+      description: "The fewest groups of validators that can stop the network or break its safety (DSR-4). Validators that declare nothing form one group."
+      type: object
+      required: [by, toStop, toBreak, effectiveGroups]
+      properties:
+        by:
+          description: "One of operator, host, network, country or version."
+          type: string
+        toStop:
+          description: "The fewest groups whose failure halts the network."
+          type: integer
+        toBreak:
+          description: "The fewest groups that hold more than f seats."
+          type: integer
+        effectiveGroups:
+          description: "One over the sum of the groups' squared shares of seats."
+          type: number
+    Consistency:
+      description: "The consistency level at which the state was read."
+      type: string
+      enum: [linearizable, causal, local, speculative]
+    Coverage:
+      description: "The blocks that an answer is made from."
+      type: object
+      required: [complete, fromHeight, fromTime]
+      properties:
+        complete:
+          description: "False if this node lacks earlier blocks."
+          type: boolean
+        fromHeight:
+          type: integer
+        fromTime:
+          $ref: "#/components/schemas/Time"
+    Custody:
+      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8). Without sources, the custodian alone books funds."
+      type: object
+      required: [sources]
+      properties:
+        sources:
+          type: array
+          items:
+            type: string
+        least:
+          description: "The smallest withdrawal."
+          $ref: "#/components/schemas/Decimal"
+        accountDaily:
+          description: "The most that one owner may withdraw in a day, in USD."
+          $ref: "#/components/schemas/Decimal"
+        networkDaily:
+          $ref: "#/components/schemas/Decimal"
+        largeFrom:
+          description: "An owner's withdrawals are delayed once their sum in a day reaches this."
+          $ref: "#/components/schemas/Decimal"
+        delaySeconds:
+          type: integer
+        lifetimeSeconds:
+          description: "How long a withdrawal may be paid."
+          type: integer
+    Decimal:
+      description: "A decimal number, never in scientific notation."
+      type: string
+      pattern: "^-?[0-9]+([.][0-9]+)?$"
+    DecimalOrEmpty:
+      description: "A decimal number, or the empty string while there is none."
+      type: string
+      pattern: "^(-?[0-9]+([.][0-9]+)?)?$"
+    Delegation:
+      description: "A key that may sign for the account."
+      type: object
+      required: [key, scope, until, underlyings, orderNotional]
+      properties:
+        key:
+          $ref: "#/components/schemas/Hash"
+        scope:
+          type: array
+          items:
+            type: string
+            enum: [cancel, trade, transfer, withdraw]
+        until:
+          description: "The last height at which the delegation is valid."
+          type: integer
+        expiresAt:
+          description: "The time at which it ends, if it has one."
+          $ref: "#/components/schemas/Time"
+        underlyings:
+          description: "The underlyings that the key may trade; empty for all."
+          type: array
+          items:
+            type: string
+        orderNotional:
+          description: "Maximum notional per order, in USD at the index."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    Error:
+      type: object
+      required: [error]
+      properties:
+        error:
+          $ref: "#/components/schemas/ErrorDetail"
+    ErrorDetail:
+      type: object
+      required: [code, message, hint]
+      properties:
+        code:
+          description: "A stable identifier for the error."
+          type: string
+        message:
+          type: string
+        hint:
+          description: "How to fix the error."
+          type: string
+        neverExecutes:
+          description: "Only in the reply to a submission: the transaction's hash, if no attempt has executed it and none will (ANSWER-3). Without it, a refusal says nothing about earlier attempts."
+          $ref: "#/components/schemas/Hash"
+        rule:
+          $ref: "#/components/schemas/BindingRule"
+        deposit:
+          $ref: "#/components/schemas/GapDeposit"
+        advice:
+          description: "Only beside a proof, which fixes `message` and `hint`: the words that they have without one, if those differ. It is not proven."
+          $ref: "#/components/schemas/RefusalAdvice"
+    Events:
+      type: object
+      required: [events, from, to, next, first, head, stateRoot, consistency]
+      properties:
+        events:
+          type: array
+          items:
+            $ref: "#/components/schemas/LedgerEvent"
+        from:
+          description: "Heights that were looked at."
+          type: integer
+        to:
+          description: "The last height scanned."
+          type: integer
+        next:
+          description: "The height for the next page; null at the end of the requested range."
+          type: [integer, "null"]
+        first:
+          description: "The oldest height in this ledger."
+          type: integer
+        head:
+          type: integer
+        stateRoot:
+          description: "Of the state after `head`."
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          description: "Always \"local\": it is read from this node's own ledger."
+          $ref: "#/components/schemas/Consistency"
+    ExpiryGreeks:
+      description: "Every instrument of one expiry. It replaces the last such event."
+      type: object
+      required: [underlying, expiry, forward, instruments, height]
+      properties:
+        underlying:
+          type: string
+        expiry:
+          $ref: "#/components/schemas/Time"
+        forward:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        instruments:
+          type: array
+          items:
+            $ref: "#/components/schemas/MarkedInstrument"
+        height:
+          type: integer
+    Fallback:
+      description: "Whether this node can elect leaders by coin, and whether it does (docs/spec/protocol/asynchrony.md)."
+      type: object
+      required: [available, active, elections, finalised, reason, ownShare]
+      properties:
+        available:
+          description: "Whether the committee has a coin key."
+          type: boolean
+        active:
+          description: "On a validator, whether it now prefers elections to scheduled leaders (ASYNC-1). On an observer, whether its last final block was elected."
+          type: boolean
+        elections:
+          description: "Elections that this node has joined since it started. Observers join none."
+          type: integer
+        finalised:
+          description: "Elected blocks that became final at this node since it started."
+          type: integer
+        reason:
+          description: "Null while the fallback is available."
+          oneOf:
+            - $ref: "#/components/schemas/FallbackReason"
+            - type: "null"
+        ownShare:
+          description: "held or missing; null without a coin key, on an observer and on the trading listener."
+          oneOf:
+            - $ref: "#/components/schemas/FallbackShare"
+            - type: "null"
+    FallbackReason:
+      description: "Why the fallback is not available. `notActive`: The chain runs version 1. `disabled`: The parameter `fallback` is 0. `noGroupKey`: The genesis turns key generation off, so there will never be a coin key. `generating`: The validators have not finished a coin key, or are replacing one whose shares were lost."
+      type: string
+      enum: [notActive, disabled, noGroupKey, generating]
+    FallbackShare:
+      type: string
+      enum: [held, missing]
+    FeedAnswer:
+      description: "What became of a batch of lines."
+      type: object
+      required: [accepted, refused, totals]
+      properties:
+        accepted:
+          type: integer
+        refused:
+          type: array
+          items:
+            $ref: "#/components/schemas/RefusedLine"
+        totals:
+          description: "Lines by verdict since the node started."
+          type: object
+          additionalProperties:
+            type: integer
+    FeedExpiry:
+      type: object
+      required: [expiry, average]
+      properties:
+        expiry:
+          $ref: "#/components/schemas/Time"
+        average:
+          description: "The time-weighted average of the index since the settlement window opened; null until then."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    FeedList:
+      type: object
+      required: [time, marketTime, protocolVersion, underlyings]
+      properties:
+        time:
+          description: "The node's clock, by which it judges lines."
+          $ref: "#/components/schemas/Time"
+        marketTime:
+          $ref: "#/components/schemas/Time"
+        protocolVersion:
+          type: integer
+        underlyings:
+          type: array
+          items:
+            $ref: "#/components/schemas/FeedUnderlying"
+    FeedUnderlying:
+      type: object
+      required: [name, index, time, expiries]
+      properties:
+        name:
+          type: string
+        index:
+          description: "The network's latest index in USD; null before the first round."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        time:
+          description: "The real time of that index."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        expiries:
+          description: "Every listed expiry that has not passed."
+          type: array
+          items:
+            $ref: "#/components/schemas/FeedExpiry"
+    FeederSources:
+      description: "What a validator's own feeder says about its lines of the last three seconds. Nothing checks it, and no price depends on it."
+      type: object
+      required: [indexSources, optionSources, surfaceAgeSeconds]
+      properties:
+        indexSources:
+          description: "The venues behind the index. Null if the feeder names none."
+          type: [array, "null"]
+          items:
+            type: string
+        optionSources:
+          description: "The live option venues. It is empty while the feeder uses a chain that it has kept, and null if the feeder does not tell."
+          type: [array, "null"]
+          items:
+            type: string
+        surfaceAgeSeconds:
+          description: "The age of the oldest option chain behind the surfaces that the feeder sends. Null if it does not tell."
+          type: [integer, "null"]
+    Fewest:
+      description: "How many operators or hosts it takes, if those with most validators are taken first."
+      type: object
+      required: [validators, hosts, operators]
+      properties:
+        validators:
+          type: integer
+        hosts:
+          description: "Host names or addresses of the genesis."
+          type: integer
+        operators:
+          description: "Null unless every validator declares its operator."
+          type: [integer, "null"]
+    Fill:
+      type: object
+      required: [instrument, price, quantity, maker, side, fee, trade]
+      properties:
+        instrument:
+          type: string
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        maker:
+          description: "The account of the resting order."
+          $ref: "#/components/schemas/Hash"
+        side:
+          description: "The sender's side: buy or sell."
+          $ref: "#/components/schemas/Side"
+        fee:
+          description: "The sender's fee."
+          $ref: "#/components/schemas/Decimal"
+        trade:
+          type: integer
+        order:
+          description: "The sender's order; absent for a negotiated trade."
+          $ref: "#/components/schemas/Integer"
+    Finality:
+      description: "Latency from submission to finality and execution, measured by this node."
+      type: object
+      required: [p50Milliseconds, p99Milliseconds, samples]
+      properties:
+        p50Milliseconds:
+          description: "Over the latest transactions submitted to this node; null before the first."
+          type: [number, "null"]
+        p99Milliseconds:
+          type: [number, "null"]
+        samples:
+          type: integer
+    FundShare:
+      type: object
+      required: [account, amount]
       properties:
         account:
           $ref: "#/components/schemas/Hash"
-        equity:
+        amount:
           $ref: "#/components/schemas/Decimal"
-        maintenance:
+    Funds:
+      type: object
+      required: [insurance, houseCapital, defaultFund, earnedFees, claims, required, houseRequired, coverage, members, backstops]
+      properties:
+        insurance:
           $ref: "#/components/schemas/Decimal"
+        houseCapital:
+          $ref: "#/components/schemas/Decimal"
+        defaultFund:
+          $ref: "#/components/schemas/Decimal"
+        earnedFees:
+          description: "Trading fees that no quorum has moved."
+          $ref: "#/components/schemas/Decimal"
+        claims:
+          $ref: "#/components/schemas/Decimal"
+        required:
+          description: "The required default fund: the shortfall of the two worst-hit owners in one stress scenario (cover 2, LIQ-12)."
+          $ref: "#/components/schemas/Decimal"
+        houseRequired:
+          description: "The required house capital: a quarter of the required default fund."
+          $ref: "#/components/schemas/Decimal"
+        coverage:
+          description: "The default fund divided by its required size; null if nothing is required."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        members:
+          type: array
+          items:
+            $ref: "#/components/schemas/FundShare"
+        backstops:
+          type: array
+          items:
+            $ref: "#/components/schemas/FundShare"
+    GapDeposit:
+      description: "Only beside the rule `gapAllowance`, from protocol version 6: a deposit in USD with which the same request, or the rest of the order, has room (GAP-6). Absent if it is a counterparty that lacks room."
+      $ref: "#/components/schemas/Decimal"
+    Genesis:
+      description: "The market's terms, which a program needs in order to trade."
+      type: object
+      required: [chainId, name, network, time, clockStart, clockRate, underlyings, custodian, listingAuthority, validators, fees, matching, risk, trading, liquidation, height, stateRoot, consistency]
+      properties:
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        name:
+          type: string
+        network:
+          type: string
+        time:
+          $ref: "#/components/schemas/Time"
+        clockStart:
+          $ref: "#/components/schemas/Time"
+        clockRate:
+          type: integer
+        underlyings:
+          description: "In the order used by instrument numbers."
+          type: array
+          items:
+            type: string
+        custodian:
+          $ref: "#/components/schemas/Hash"
+        listingAuthority:
+          $ref: "#/components/schemas/Hash"
+        validators:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        fees:
+          description: "Parts per million of the index per contract. An option's fee is capped at premiumCapPpm of its premium."
+          $ref: "#/components/schemas/GenesisFees"
+        matching:
+          description: "The oldest order at a price gets firstSharePpm of an incoming order, and the rest is allocated pro-rata. 1000000 is pure time priority."
+          $ref: "#/components/schemas/GenesisMatching"
+        risk:
+          description: "Margin, price bands and auctions, and liquidation, in the words of the genesis file."
+          $ref: "#/components/schemas/RiskTerms"
+        trading:
+          $ref: "#/components/schemas/TradingTerms"
+        liquidation:
+          $ref: "#/components/schemas/LiquidationTerms"
+        custody:
+          description: "Absent if there are no sources and no limits."
+          $ref: "#/components/schemas/Custody"
+        anchor:
+          description: "Only on a shard: its anchor, and the anchor's group key at the shard's genesis."
+          $ref: "#/components/schemas/GenesisAnchor"
+        bytes:
+          description: "Only with `proof=true`: the canonical bytes of the genesis, whose hash is the chain ID."
+          $ref: "#/components/schemas/Hex"
+        height:
+          description: "Height of the state that was read."
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          description: "Always local."
+          $ref: "#/components/schemas/Consistency"
+    GenesisAnchor:
+      description: "SHARD-1: the network that holds a shard's money."
+      type: object
+      required: [chain, groupKey]
+      properties:
+        chain:
+          $ref: "#/components/schemas/Hash"
+        groupKey:
+          $ref: "#/components/schemas/Hash"
+    GenesisFeeTier:
+      description: "What trades cost from a turnover in USD on; a negative maker's fee is a rebate."
+      type: object
+      required: [turnover, takerPpm, makerPpm]
+      properties:
+        turnover:
+          $ref: "#/components/schemas/Decimal"
+        takerPpm:
+          type: integer
+        makerPpm:
+          description: "Negative for a rebate."
+          type: integer
+    GenesisFees:
+      type: object
+      required: [takerPpm, makerPpm, premiumCapPpm]
+      properties:
+        takerPpm:
+          type: integer
+        makerPpm:
+          type: integer
+        premiumCapPpm:
+          type: integer
+        turnoverDays:
+          description: "Number of whole days before today whose turnover counts for the tiers; 30 if left out."
+          type: integer
+        tiers:
+          type: array
+          items:
+            $ref: "#/components/schemas/GenesisFeeTier"
+    GenesisMatching:
+      description: "Who trades first at a price (rules M1 to M3)."
+      type: object
+      required: [firstSharePpm, leastAllocation]
+      properties:
+        firstSharePpm:
+          type: integer
+        leastAllocation:
+          $ref: "#/components/schemas/Decimal"
+    Greeks:
+      description: "Of one contract, bought; positions have their quantity beside it."
+      type: object
+      required: [instrument, price, forward, volatility, days, delta, gamma, vega, theta, vegaPerPoint, thetaPerDay]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          description: "Present only in an account's Greeks."
+          $ref: "#/components/schemas/Decimal"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        forward:
+          description: "Index or forward, the volatility of a year at the strike, and days to the expiry."
+          $ref: "#/components/schemas/Decimal"
+        volatility:
+          $ref: "#/components/schemas/Decimal"
+        days:
+          $ref: "#/components/schemas/Decimal"
+        delta:
+          $ref: "#/components/schemas/Decimal"
+        gamma:
+          $ref: "#/components/schemas/Decimal"
+        vega:
+          $ref: "#/components/schemas/Decimal"
+        theta:
+          $ref: "#/components/schemas/Decimal"
+        vegaPerPoint:
+          description: "For a point of volatility (0.01), and for a day."
+          $ref: "#/components/schemas/Decimal"
+        thetaPerDay:
+          $ref: "#/components/schemas/Decimal"
+    GreeksTotal:
+      type: object
+      required: [underlying, delta, deltaValue, gamma, vegaPerPoint, thetaPerDay]
+      properties:
+        underlying:
+          type: string
+        delta:
+          $ref: "#/components/schemas/Decimal"
+        deltaValue:
+          description: "Delta times the index, in USD."
+          $ref: "#/components/schemas/Decimal"
+        gamma:
+          $ref: "#/components/schemas/Decimal"
+        vegaPerPoint:
+          $ref: "#/components/schemas/Decimal"
+        thetaPerDay:
+          $ref: "#/components/schemas/Decimal"
+    GroupKeyHistory:
+      type: object
+      required: [chainId, groupKey, generation, state, committee, successions, height, stateRoot, consistency]
+      properties:
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        groupKey:
+          description: "Null until the first key exists."
+          type: [string, "null"]
+        generation:
+          description: "Number of times the group key has been replaced."
+          type: integer
+        state:
+          description: "failing means that resharings lack shares. generating and endorsing mean that the key is being replaced."
+          type: string
+          enum: [none, active, failing, generating, endorsing]
+        committee:
+          description: "Identity keys of the current validators, in committee order."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        successions:
+          description: "Oldest first."
+          type: array
+          items:
+            $ref: "#/components/schemas/KeySuccession"
+        coinKey:
+          description: "Each is absent while there is no such key."
+          $ref: "#/components/schemas/CommitteeKey"
+        sealingKey:
+          $ref: "#/components/schemas/CommitteeKey"
         height:
           type: integer
-    LinkAllowance:
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    GroupKeyState:
+      description: "The group key and whose shares sign with it."
       type: object
+      required: [epoch, groupKey, threshold, holders, generating, pending, failuresInARow, epochBlocks]
+      properties:
+        epoch:
+          type: [integer, "null"]
+        groupKey:
+          type: [string, "null"]
+        threshold:
+          description: "Number of shares needed for a signature."
+          type: [integer, "null"]
+        holders:
+          type: integer
+        generating:
+          description: "The epoch for which new shares are being generated."
+          type: [integer, "null"]
+        pending:
+          description: "New shares are ready and will sign from the next epoch, or from the hand-over to a new set."
+          type: boolean
+        failuresInARow:
+          type: integer
+        epochBlocks:
+          description: "Blocks of an epoch; 0 where there is no group key."
+          type: integer
+    Hash:
+      description: "32 bytes in lower-case hexadecimal."
+      type: string
+      pattern: "^[0-9a-f]{64}$"
+    Healing:
+      description: "Whether a standby could replace a validator that fails. Absent without a group key, with fewer than four validators, and while the node catches up. An observer knows only the chain's word about other nodes."
+      type: object
+      required: [readyStandbys, warning, standbys]
+      properties:
+        readyStandbys:
+          type: integer
+        warning:
+          description: "Says that no standby is ready, and what to do. Null while one is."
+          type: [string, "null"]
+        standbys:
+          description: "Ascending by key."
+          type: array
+          items:
+            $ref: "#/components/schemas/HealingStandby"
+    HealingStandby:
+      type: object
+      required: [name, publicKey, state, ready, obstacles, warnings]
+      properties:
+        name:
+          type: string
+        publicKey:
+          type: string
+        state:
+          description: "The chain's word: nominated, standby, resting or ready."
+          type: string
+        ready:
+          description: "Whether it could fill a seat now, which is so if there is no obstacle."
+          type: boolean
+        obstacles:
+          $ref: "#/components/schemas/SafetyConcerns"
+        warnings:
+          $ref: "#/components/schemas/SafetyConcerns"
+    HealthRecord:
+      description: "A validator's record in the current measurement windows, computed from final blocks. Unlike health, it is the same on every node."
+      type: object
+      required: [faults, counted, led, missed, foundLateBy, silentEpochs, rounds, absent, far]
+      properties:
+        faults:
+          type: array
+          items:
+            type: string
+            enum: [leader, late, silent, absent, far]
+        counted:
+          description: "The faults that count towards replacement."
+          type: array
+          items:
+            type: string
+            enum: [late, silent, absent, far]
+        led:
+          description: "Views that it led and that produced final blocks."
+          type: integer
+        missed:
+          description: "Views that it led and that were skipped."
+          type: integer
+        foundLateBy:
+          description: "Validators that reported it late in this epoch."
+          type: integer
+        silentEpochs:
+          description: "Consecutive epochs in which nothing from its lane was ordered."
+          type: integer
+        rounds:
+          description: "Number of index rounds."
+          type: integer
+        absent:
+          description: "Index rounds without a price from it."
+          type: integer
+        far:
+          description: "Rounds in which its price was an outlier."
+          type: integer
+    HeightSearch:
+      description: "Where a time lies in the ledger."
+      type: object
+      required: [time, found, first, firstTime, mayBePruned, height, stateRoot, consistency]
+      properties:
+        time:
+          $ref: "#/components/schemas/Time"
+        found:
+          description: "The first block at or after `time`; null if there is none yet."
+          type: [integer, "null"]
+        first:
+          description: "The oldest block with events."
+          type: integer
+        firstTime:
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        mayBePruned:
+          description: "An earlier block at or after `time` may have existed."
+          type: boolean
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Hex:
+      description: "Bytes in lower-case hexadecimal."
+      type: string
+      pattern: "^([0-9a-f]{2})*$"
+    HomeLink:
+      description: "A shard's link to its anchor."
+      type: object
+      required: [anchor, messagesExecuted, anchorTime, received, sentHome]
+      properties:
+        anchor:
+          description: "The anchor's chain ID."
+          $ref: "#/components/schemas/Hash"
+        messagesExecuted:
+          type: integer
+        anchorTime:
+          description: "The anchor's time in the delivery of the newest prices."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        received:
+          description: "The sum of all deposits."
+          $ref: "#/components/schemas/Decimal"
+        sentHome:
+          description: "By all owners."
+          $ref: "#/components/schemas/Decimal"
+        ownerSentHome:
+          description: "With owner: all that this owner has sent home."
+          $ref: "#/components/schemas/Decimal"
+    IndexObservation:
+      type: object
+      required: [underlying, price]
+      properties:
+        underlying:
+          type: string
+        price:
+          $ref: "#/components/schemas/Decimal"
+    Instrument:
+      type: object
+      required: [id, name, kind, underlying, strike, expiry, state, tick, lot, markPrice, index, bestBid, bestAsk, lastPrice, volume, openInterest, settlementPrice, auction]
+      properties:
+        id:
+          description: "The 64-bit instrument ID of transactions, in decimal."
+          $ref: "#/components/schemas/Integer"
+        name:
+          type: string
+        kind:
+          description: "One of future, call or put."
+          type: string
+        underlying:
+          type: string
+        strike:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        expiry:
+          $ref: "#/components/schemas/Time"
+        state:
+          description: "One of open, pending, auction, postOnly, reduceOnly, cancelOnly, halted, settling or settled."
+          type: string
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        index:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        bestBid:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        bestAsk:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        lastPrice:
+          description: "Price of the latest trade."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        volume:
+          description: "Contracts traded since it was listed."
+          $ref: "#/components/schemas/Decimal"
+        openInterest:
+          $ref: "#/components/schemas/Decimal"
+        settlementPrice:
+          description: "The underlying's settlement price; null until the instrument is settled."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        auction:
+          description: "The running call `auction`, with its indicative result."
+          oneOf:
+            - $ref: "#/components/schemas/Auction"
+            - type: "null"
+    InstrumentEvent:
+      description: "A listing, or a change of an option's or future's own state."
+      type: object
+      required: [instrument, underlying, expiry, kind, strike, state, height]
+      properties:
+        instrument:
+          type: string
+        underlying:
+          type: string
+        expiry:
+          $ref: "#/components/schemas/Time"
+        kind:
+          type: string
+        strike:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        state:
+          description: "listed, or the new state. settling means expired."
+          type: string
+        height:
+          type: integer
+    InstrumentGreeks:
+      type: object
+      required: [greeks, height, stateRoot, consistency]
+      properties:
+        greeks:
+          $ref: "#/components/schemas/Greeks"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    InstrumentRead:
+      type: object
+      required: [instrument, height, stateRoot, consistency]
+      properties:
+        instrument:
+          $ref: "#/components/schemas/Instrument"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/Proof"
+    InstrumentSnapshot:
+      description: "Up to 256 instruments. Their states leave out measures and stale prices."
+      type: object
+      required: [instruments, height]
+      properties:
+        instruments:
+          type: array
+          items:
+            $ref: "#/components/schemas/Instrument"
+        height:
+          type: integer
+    Instruments:
+      type: object
+      required: [instruments, height, stateRoot, consistency]
+      properties:
+        instruments:
+          type: array
+          items:
+            $ref: "#/components/schemas/Instrument"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Integer:
+      description: "A 64-bit ID in decimal. Many readers of JSON would round it if it were a number."
+      type: string
+      pattern: "^[0-9]+$"
+    InterchainEvent:
+      description: "An event of a swap, link or shard (docs/spec/operations/http.md). The cash and positions that it moves have events of their own."
+      type: object
+      required: [height, subject, number, account, amount, detail, reason]
+      properties:
+        height:
+          type: integer
+        subject:
+          description: "The lock's hash, or the ID of the link or shard."
+          $ref: "#/components/schemas/Hash"
+        number:
+          description: "Of the packet, message or checkpoint."
+          type: integer
+        account:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        detail:
+          description: "The hash of a transaction or checkpoint, or for `swapClaimed` the preimage."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        reason:
+          description: "A rejection code."
+          type: [string, "null"]
+    InterchainStatus:
+      description: "The network's links and shards."
+      type: object
+      required: [links, shards, proposals, home]
+      properties:
+        links:
+          $ref: "#/components/schemas/LinkTotals"
+        shards:
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardSummary"
+        proposals:
+          description: "Registrations of shards that wait for approval."
+          type: integer
+        home:
+          description: "Null unless this network is a shard."
+          oneOf:
+            - $ref: "#/components/schemas/HomeLink"
+            - type: "null"
+    KeyEndorsement:
+      type: object
+      required: [validator, signature]
+      properties:
+        validator:
+          description: "Index into `committee`."
+          type: integer
+        signature:
+          $ref: "#/components/schemas/Hex"
+    KeySuccession:
+      type: object
+      required: [generation, oldKey, newKey, height, activatedAt, committee, signatures]
+      properties:
+        generation:
+          type: integer
+        oldKey:
+          $ref: "#/components/schemas/Hash"
+        newKey:
+          $ref: "#/components/schemas/Hash"
+        height:
+          description: "The block in which the generation of `newKey` completed."
+          type: integer
+        activatedAt:
+          description: "The block in which `newKey` took over. It is not signed."
+          type: integer
+        committee:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        signatures:
+          type: array
+          items:
+            $ref: "#/components/schemas/KeyEndorsement"
+        committeeProof:
+          description: "The certificate and header of the last block that `oldKey` certified (LINK-12). Absent if the node never had that block, and before the latest 16 successions."
+          $ref: "#/components/schemas/Hex"
+    LatencyQuantiles:
+      type: object
+      required: [p50Milliseconds, p90Milliseconds, p99Milliseconds, p999Milliseconds]
+      properties:
+        p50Milliseconds:
+          type: [number, "null"]
+        p90Milliseconds:
+          type: [number, "null"]
+        p99Milliseconds:
+          type: [number, "null"]
+        p999Milliseconds:
+          type: [number, "null"]
+    LeaderBy:
+      description: "How the leader of a block was chosen. `rotation`: It was the view's scheduled leader (CONS-12). `coin`: It won an election (ASYNC-5)."
+      type: string
+      enum: [rotation, coin]
+    Lease:
+      description: "The dead man's switch. All orders are cancelled if the account sends nothing for `span`."
+      type: object
+      required: [span, until]
+      properties:
+        span:
+          description: "A duration such as 30s."
+          type: string
+        until:
+          $ref: "#/components/schemas/Time"
+    LedgerEvent:
+      description: "One account's side of an event. Fields that do not apply to its type are omitted."
+      type: object
+      required: [height, time, sequence, type, account]
+      properties:
+        height:
+          type: integer
+        time:
+          description: "Block time."
+          $ref: "#/components/schemas/Time"
+        sequence:
+          description: "The event's sequence number in the chain. Both sides of a trade have the same."
+          type: integer
+        type:
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, `outageAddOn`, `marketChange`, measure, `validatorChange`, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, `privateBook`, or an event of a swap, link or shard (docs/spec/operations/http.md)."
+          type: string
+        account:
+          $ref: "#/components/schemas/Hash"
+        counterparty:
+          description: "The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall."
+          $ref: "#/components/schemas/Hash"
+        instrument:
+          type: string
+        quantity:
+          description: "Positive if bought, negative if sold. For a settlement, the position that it ends."
+          $ref: "#/components/schemas/Decimal"
+        price:
+          description: "For one contract; of a settlement, of the underlying."
+          $ref: "#/components/schemas/Decimal"
+        amount:
+          description: "Positive if received, negative if paid, excluding the fee. Omitted for a futures trade, whose realised P&L is a `gain` event."
+          $ref: "#/components/schemas/Decimal"
+        fee:
+          $ref: "#/components/schemas/Decimal"
+        trade:
+          type: integer
+        order:
+          $ref: "#/components/schemas/Integer"
+        role:
+          description: "Either taker or maker."
+          type: string
+        detail:
+          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope or a change, or the kind of a private book's event."
+          type: string
+        outageAddOn:
+          description: "Only for that type, whose account is the house's external one."
+          $ref: "#/components/schemas/OutageAddOnEvent"
+        marketChange:
+          description: "Only for that type, whose account is the house's external one."
+          $ref: "#/components/schemas/MarketChange"
+        measure:
+          description: "Only for the type measure."
+          $ref: "#/components/schemas/Measure"
+        validatorChange:
+          description: "Only for that type, whose account is the house's external one."
+          $ref: "#/components/schemas/ChangeOutcome"
+        seal:
+          description: "Only for the events of sealed orders. Those of a whole batch have the account that holds the fees."
+          $ref: "#/components/schemas/SealEvent"
+        interchain:
+          description: "Only for the events of swaps, links and shards. One that concerns no user has the escrow account."
+          $ref: "#/components/schemas/InterchainEvent"
+        privateBook:
+          description: "Only for the events of private books. One that concerns no user has the pool's account."
+          $ref: "#/components/schemas/PrivateBookEvent"
+    LedgerForecast:
+      description: "The size of this node's `ledger`, and when it will be full at the growth rate of about the last 15 minutes."
+      type: object
+      required: [fileBytes, liveBytes, limitBytes, limitedBy, growthBytesPerDay, daysLeft, plateauBytes]
+      properties:
+        fileBytes:
+          type: integer
+        liveBytes:
+          description: "The part of the file that holds data; the rest is reused before the file grows."
+          type: integer
+        limitBytes:
+          description: "The maximum size of the file."
+          type: integer
+        limitedBy:
+          $ref: "#/components/schemas/LedgerForecastLimit"
+        growthBytesPerDay:
+          description: "0 once retention removes as much as is added; null in the first seconds of a ledger."
+          type: [integer, "null"]
+        daysLeft:
+          description: "Null if the limit is never reached, or the growth is not known yet."
+          type: [number, "null"]
+        plateauBytes:
+          description: "The file size at which retention stops growth; null without retention, or if that size exceeds the limit."
+          type: [integer, "null"]
+    LedgerForecastLimit:
+      type: string
+      enum: [mapSize, disk]
+    Level:
+      type: object
+      required: [price, quantity, orders]
+      properties:
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        orders:
+          description: "Number of orders."
+          type: integer
+    Link:
+      type: object
+      required: [link, packets, parcels, height, stateRoot, consistency]
+      properties:
+        link:
+          $ref: "#/components/schemas/LinkSummary"
+        packets:
+          description: "The oldest 256 unsettled packets."
+          type: array
+          items:
+            $ref: "#/components/schemas/Packet"
+        parcels:
+          description: "At most 256 parcels that wait to be collected."
+          type: array
+          items:
+            $ref: "#/components/schemas/LinkParcel"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    LinkAllowance:
       description: "It refills evenly over a day."
+      type: object
       required: [perDay, available]
       properties:
         perDay:
           $ref: "#/components/schemas/Decimal"
         available:
           $ref: "#/components/schemas/Decimal"
+    LinkParcel:
+      description: "A settled packet's parcel that waits to be collected."
+      type: object
+      required: [account, packet, owner]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        packet:
+          type: integer
+        owner:
+          $ref: "#/components/schemas/Hash"
     LinkSummary:
+      description: "What the list of links says about one link."
       type: object
       required: [id, state, stalled, account, peer, outbound, inbound, raise, feePpm, packetFee, sent, settled, returned, received, refused, escrow]
       properties:
@@ -7588,43 +4512,15 @@ components:
           description: "The link account on this network."
           $ref: "#/components/schemas/Hash"
         peer:
-          type: object
-          required: [chainId, groupKey, account, pinnedHeight, pinnedAt, pinFresh]
-          properties:
-            chainId:
-              $ref: "#/components/schemas/Hash"
-            groupKey:
-              description: "The present key, as far as it has been proven here."
-              $ref: "#/components/schemas/Hash"
-            account:
-              $ref: "#/components/schemas/Hash"
-            pinnedHeight:
-              oneOf:
-                - type: integer
-                - type: "null"
-            pinnedAt:
-              oneOf:
-                - $ref: "#/components/schemas/Time"
-                - type: "null"
-            pinFresh:
-              description: "Nothing can be sent while it is false."
-              type: boolean
+          $ref: "#/components/schemas/LinkSummaryPeer"
         outbound:
           $ref: "#/components/schemas/LinkAllowance"
         inbound:
           $ref: "#/components/schemas/LinkAllowance"
         raise:
+          description: "The daily allowances from dueAt on."
           oneOf:
-            - type: object
-              description: "The daily allowances from dueAt on."
-              required: [outbound, inbound, dueAt]
-              properties:
-                outbound:
-                  $ref: "#/components/schemas/Decimal"
-                inbound:
-                  $ref: "#/components/schemas/Decimal"
-                dueAt:
-                  $ref: "#/components/schemas/Time"
+            - $ref: "#/components/schemas/LinkSummaryRaise"
             - type: "null"
         feePpm:
           description: "The sponsor's fee, in millionths of a packet's charge."
@@ -7633,6 +4529,7 @@ components:
           description: "What the next packet pays to the insurance fund."
           $ref: "#/components/schemas/Decimal"
         sent:
+          description: "Packets from this network."
           type: integer
         settled:
           type: integer
@@ -7640,12 +4537,70 @@ components:
           description: "Settled packets that the peer had refused."
           type: integer
         received:
+          description: "Packets from the peer that this network has answered."
           type: integer
         refused:
           description: "Received packets that this network refused."
           type: integer
         escrow:
           $ref: "#/components/schemas/Decimal"
+    LinkSummaryPeer:
+      type: object
+      required: [chainId, groupKey, account, pinnedHeight, pinnedAt, pinFresh]
+      properties:
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        groupKey:
+          description: "The present key, as far as it has been proven here."
+          $ref: "#/components/schemas/Hash"
+        account:
+          $ref: "#/components/schemas/Hash"
+        pinnedHeight:
+          description: "Of the peer's block whose validators are pinned; null before the first proof."
+          type: [integer, "null"]
+        pinnedAt:
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        pinFresh:
+          description: "Nothing can be sent while it is false."
+          type: boolean
+    LinkSummaryRaise:
+      type: object
+      required: [outbound, inbound, dueAt]
+      properties:
+        outbound:
+          $ref: "#/components/schemas/Decimal"
+        inbound:
+          $ref: "#/components/schemas/Decimal"
+        dueAt:
+          $ref: "#/components/schemas/Time"
+    LinkTotals:
+      description: "All links together. Anybody can open one, so none is singled out."
+      type: object
+      required: [opening, open, stopped, sent, unsettled, returned, received, refused, escrow, overdueSeconds]
+      properties:
+        opening:
+          type: integer
+        open:
+          type: integer
+        stopped:
+          type: integer
+        sent:
+          type: integer
+        unsettled:
+          type: integer
+        returned:
+          type: integer
+        received:
+          type: integer
+        refused:
+          type: integer
+        escrow:
+          $ref: "#/components/schemas/Decimal"
+        overdueSeconds:
+          description: "The longest that a packet has been unsettled beyond its deadline, on a link whose answers are still believed."
+          type: integer
     Links:
       type: object
       required: [links, openingFee, height, stateRoot, consistency]
@@ -7656,14 +4611,823 @@ components:
           items:
             $ref: "#/components/schemas/LinkSummary"
         openingFee:
+          description: "What the next link costs."
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
+          $ref: "#/components/schemas/Consistency"
+    Liquidation:
+      type: object
+      required: [account, stage, equity, maintenance, reward, found]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        stage:
+          description: "One of warned, book, auction, backstop, insolvent, tearUp or debt."
           type: string
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        reward:
+          description: "What taking over all of its positions pays now."
+          $ref: "#/components/schemas/Decimal"
+        found:
+          description: "Oracle round in which it fell below its maintenance margin."
+          type: integer
+    LiquidationEndedEvent:
+      type: object
+      required: [account, height]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        height:
+          type: integer
+    LiquidationEvent:
+      type: object
+      required: [account, stage, equity, maintenance, reward, priceHeight, prices, height]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        stage:
+          description: "One of book, auction, backstop, insolvent, tearUp or debt."
+          type: string
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        reward:
+          $ref: "#/components/schemas/Decimal"
+        priceHeight:
+          description: "Height whose certified state holds the prices."
+          type: integer
+        prices:
+          type: array
+          items:
+            $ref: "#/components/schemas/LiquidationPrice"
+        height:
+          type: integer
+    LiquidationPrice:
+      type: object
+      required: [underlying, expiry, round, time, price]
+      properties:
+        underlying:
+          type: string
+        expiry:
+          description: "Null for the index."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        round:
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+        price:
+          $ref: "#/components/schemas/Decimal"
+    LiquidationTerms:
+      description: "Liquidation parameters (see `docs/spec/market/clearing`). What a genesis file leaves out has its default."
+      type: object
+      properties:
+        enabled:
+          description: "If false, a margin call only restricts the account to reducing orders."
+          type: boolean
+        insurance:
+          description: "Opening balance of the insurance fund, in USD."
+          $ref: "#/components/schemas/Decimal"
+        houseCapital:
+          description: "Opening balance of the house's capital."
+          $ref: "#/components/schemas/Decimal"
+        graceSeconds:
+          description: "Time without liquidations after a price outage. From protocol version 3, accounts that hold the underlying cannot pay out in it either."
+          type: integer
+        fundNoticeSeconds:
+          description: "Minimum lock-up of a default fund contribution."
+          type: integer
+        bookTurns:
+          type: integer
+        auctionTurns:
+          type: integer
+        lastTurns:
+          type: integer
+    Liquidations:
+      type: object
+      required: [liquidations, funds, height, stateRoot, consistency]
+      properties:
+        liquidations:
+          type: array
+          items:
+            $ref: "#/components/schemas/Liquidation"
+        funds:
+          $ref: "#/components/schemas/Funds"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    ListingRule:
+      description: "The engine lists by it what is missing (rules LIST-1 to LIST-4)."
+      type: object
+      required: [underlying, days, weeks, months, quarters, hour, strikes, stepPpm, tick, lot, futureTick, futureLot, limit]
+      properties:
+        underlying:
+          type: string
+        days:
+          type: integer
+        weeks:
+          type: integer
+        months:
+          type: integer
+        quarters:
+          type: integer
+        hour:
+          type: integer
+        strikes:
+          description: "Number of strikes on each side of the index."
+          type: integer
+        stepPpm:
+          description: "Maximum strike interval, in parts per million of the index."
+          type: integer
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        futureTick:
+          $ref: "#/components/schemas/Decimal"
+        futureLot:
+          description: "Zero: no futures."
+          $ref: "#/components/schemas/Decimal"
+        limit:
+          type: integer
+    ListingRules:
+      type: object
+      required: [rules, height, stateRoot, consistency]
+      properties:
+        rules:
+          type: array
+          items:
+            $ref: "#/components/schemas/ListingRule"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Margin:
+      type: object
+      required: [mode, equity, initial, maintenance, excess, outageAddOn]
+      properties:
+        mode:
+          description: "standard (portfolio margin), fullyCollateralised, or marginCall (reducing orders only)."
+          type: string
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        initial:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        excess:
+          $ref: "#/components/schemas/Decimal"
+        outageAddOn:
+          description: "The part of `excess` that new risk and withdrawals must leave. It is not included in `initial`."
+          $ref: "#/components/schemas/Decimal"
+        announcedMaintenance:
+          description: "Only while a margin notice runs: the maintenance margin after all running notices, at present prices."
+          $ref: "#/components/schemas/Decimal"
+        noticeEnd:
+          description: "The real time at which the first of those notices ends."
+          $ref: "#/components/schemas/Time"
+        stopLevel:
+          description: "From protocol version 4: the equity below which the house closes positions at once."
+          $ref: "#/components/schemas/Decimal"
+        withdrawable:
+          description: "The most that can be withdrawn or transferred now, under every rule of risk. The custody limits apply on top. Absent for the house's own accounts and pools, as are `withdrawableLimitedBy` and `gaps`."
+          $ref: "#/components/schemas/Decimal"
+        withdrawableLimitedBy:
+          $ref: "#/components/schemas/BindingRule"
+        gaps:
+          description: "By underlying. Empty before protocol version 4, and without liquidation."
+          type: array
+          items:
+            $ref: "#/components/schemas/AccountGap"
+    MarginAnswer:
+      type: object
+      required: [account, before, after, covered, coversOutageAddOn, balances, positions, fees, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        before:
+          $ref: "#/components/schemas/Margin"
+        after:
+          $ref: "#/components/schemas/Margin"
+        covered:
+          description: "Whether equity covers the initial margin afterwards. That is only one of the rules behind `accepted`."
+          type: boolean
+        coversOutageAddOn:
+          description: "Whether it covers the outage add-on as well, which new risk and withdrawals require."
+          type: boolean
+        accepted:
+          description: "Whether the engine would accept the payment, the trades and the orders now, in that order, under all of its rules. The moves have no part in it. Absent for a pool."
+          type: boolean
+        refusal:
+          description: "Only if accepted is false: the first part of the question that would be refused."
+          $ref: "#/components/schemas/MarginAnswerRefusal"
+        balances:
+          type: object
+          additionalProperties:
+            $ref: "#/components/schemas/Decimal"
+        positions:
+          type: array
+          items:
+            $ref: "#/components/schemas/Position"
+        fees:
+          description: "Of the supposed trades."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    MarginAnswerRefusal:
+      description: "The first part of the question that the engine would refuse."
+      type: object
+      required: [part, error]
+      properties:
+        part:
+          description: "One of cash, positions or orders."
+          type: string
+        index:
+          description: "The index in that list, starting at 0. Absent for cash."
+          type: integer
+        error:
+          $ref: "#/components/schemas/ErrorDetail"
+    MarginCallEvent:
+      type: object
+      required: [account, equity, maintenance, height]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+    MarkedInstrument:
+      description: "The mark and Greeks of one long contract. They are null without a price, and once it has expired."
+      type: object
+      required: [instrument, state, tick, lot, markPrice, volatility, delta, gamma, vegaPerPoint, thetaPerDay]
+      properties:
+        instrument:
+          type: string
+        state:
+          description: "With the effects of the underlying's measures and of stale prices."
+          type: string
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        volatility:
+          description: "The mark's annual implied volatility; 0 for a future."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        delta:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        gamma:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        vegaPerPoint:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        thetaPerDay:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    MarketChange:
+      description: "A decided change of the market."
+      type: object
+      required: [id, state, from, kind, summary, values, height]
+      properties:
+        id:
+          description: "The change's number; 0 on a shard that follows its anchor."
+          type: integer
+        state:
+          type: string
+          enum: [announced, inForce, refused]
+        from:
+          description: "The end of its notice, or else the time of the block."
+          $ref: "#/components/schemas/Time"
+        kind:
+          type: string
+          enum: [settings, underlying, role, payment, measure, correction]
+        summary:
+          type: string
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangedValue"
+        height:
+          type: integer
+    MarketParameter:
+      type: object
+      required: [name, value, range]
+      properties:
+        name:
+          description: "As in the genesis file, such as risk.priceRangePpm."
+          type: string
+        value:
+          type: string
+        range:
+          description: "In words."
+          type: string
+    MarketTerms:
+      description: "What a quorum can change about the market, from protocol version 3."
+      type: object
+      required: [parameters, underlyings, custodian, listingAuthority, notices]
+      properties:
+        parameters:
+          type: array
+          items:
+            $ref: "#/components/schemas/MarketParameter"
+        underlyings:
+          type: array
+          items:
+            type: string
+        custodian:
+          $ref: "#/components/schemas/Hash"
+        listingAuthority:
+          $ref: "#/components/schemas/Hash"
+        riskManager:
+          description: "Absent while there is none."
+          $ref: "#/components/schemas/Hash"
+        notices:
+          description: "Changes whose notice is running, the earliest first."
+          type: array
+          items:
+            $ref: "#/components/schemas/MarketChange"
+    Measure:
+      description: "A restriction of one underlying, from protocol version 4 (docs/spec/market/controls.md)."
+      type: object
+      required: [underlying, kind, raisePercent, source, reason, until, summary]
+      properties:
+        underlying:
+          type: string
+        kind:
+          type: string
+          enum: [halt, reduceOnly, margin, doubtPrice]
+        raisePercent:
+          description: "What is added to the initial margin; 0 for the other kinds."
+          type: integer
+        source:
+          type: string
+          enum: [riskManager, listingAuthority, quorum]
+        reason:
+          description: "The sender's own text, which may be empty. Escape it before display."
+          type: string
+        until:
+          description: "The real time at which it lapses; an outage moves it later. Null if it lasts until it is lifted."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        summary:
+          description: "One sentence for people, which may quote the reason. The wording may change."
+          type: string
+        state:
+          description: "Only in an event. A confirmed measure ends because a quorum's, just imposed, has taken its place."
+          type: string
+          enum: [imposed, confirmed, lifted, lapsed]
+        height:
+          description: "Only in an event."
+          type: integer
+    MeasureSnapshot:
+      description: "The measures in force. It follows the last `instrumentSnapshot`."
+      type: object
+      required: [measures, height]
+      properties:
+        measures:
+          type: array
+          items:
+            $ref: "#/components/schemas/Measure"
+        height:
+          type: integer
+    NegotiatedTradeEvent:
+      description: "Trades on firm quotes: every leg with every maker."
+      type: object
+      required: [takerSide, legs, parts]
+      properties:
+        takerSide:
+          $ref: "#/components/schemas/Side"
+        legs:
+          type: array
+          items:
+            $ref: "#/components/schemas/ComboLeg"
+        parts:
+          type: array
+          items:
+            $ref: "#/components/schemas/NegotiatedTradePart"
+    NegotiatedTradePart:
+      type: object
+      required: [maker, price, quantity, trades]
+      properties:
+        maker:
+          description: "The maker's account."
+          $ref: "#/components/schemas/Hash"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        trades:
+          type: array
+          items:
+            $ref: "#/components/schemas/Trade"
+    NetworkParameter:
+      type: object
+      required: [name, value, minimum, maximum, since, summary]
+      properties:
+        name:
+          type: string
+        value:
+          type: integer
+        minimum:
+          type: integer
+        maximum:
+          type: integer
+        since:
+          description: "The first block with this value."
+          type: integer
+        summary:
+          type: string
+    Observations:
+      description: "Real prices from a validator's feeder, or of a test network's replay."
+      type: object
+      required: [prices, surfaces]
+      properties:
+        prices:
+          type: array
+          items:
+            $ref: "#/components/schemas/IndexObservation"
+        surfaces:
+          type: array
+          items:
+            $ref: "#/components/schemas/SurfaceObservation"
+    ObserverDowntime:
+      description: "The time for which an observer could not serve. It is absent on a validator, and until the observer has first served."
+      type: object
+      required: [name, recordedSeconds, seconds, stoppedSeconds, pausedSeconds, cutOffSeconds, availableShare]
+      properties:
+        name:
+          description: "1h or 24h."
+          type: string
+        recordedSeconds:
+          description: "How much of the window the observer has a record of."
+          type: integer
+        seconds:
+          description: "The sum of the three causes."
+          type: integer
+        stoppedSeconds:
+          description: "The node was not running."
+          type: integer
+        pausedSeconds:
+          description: "The process was paused, suspended or blocked."
+          type: integer
+        cutOffSeconds:
+          description: "It had no peer, was catching up, or saw no final blocks."
+          type: integer
+        availableShare:
+          description: "The share of the recorded seconds without downtime, from 0 to 1, rounded down."
+          $ref: "#/components/schemas/Decimal"
+    OperatorSeats:
+      description: "The seats of one declared operator."
+      type: object
+      required: [operatorName, validators, canHaltChain]
+      properties:
+        operatorName:
+          type: string
+        validators:
+          description: "The names of its validators."
+          type: array
+          items:
+            type: string
+        canHaltChain:
+          description: "Whether the other validators are fewer than a quorum."
+          type: boolean
+    Oracle:
+      type: object
+      required: [round, marketTime, underlyings, height, stateRoot, consistency]
+      properties:
+        round:
+          type: integer
+        marketTime:
+          $ref: "#/components/schemas/Time"
+        underlyings:
+          type: array
+          items:
+            $ref: "#/components/schemas/OracleUnderlying"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    OracleExpiry:
+      type: object
+      required: [expiry, forward, round, confidence, volatilities, surface, origin, observedAt]
+      properties:
+        expiry:
+          $ref: "#/components/schemas/Time"
+        forward:
+          $ref: "#/components/schemas/Decimal"
+        round:
+          type: integer
+        confidence:
+          $ref: "#/components/schemas/Decimal"
+        volatilities:
+          type: array
+          items:
+            $ref: "#/components/schemas/Decimal"
+        surface:
+          description: "The fitted SVI surface; null if volatilities are interpolated."
+          oneOf:
+            - $ref: "#/components/schemas/OracleSurface"
+            - type: "null"
+        origin:
+          description: "observed; carried while the engine moves the last surface with the index (CARRY-2); or overdue once that takes no new option risk (CARRY-4)."
+          type: string
+        observedAt:
+          description: "The real time of the round in which a quorum last reported this expiry."
+          $ref: "#/components/schemas/Time"
+        reportedForward:
+          description: "The forward that the validators have reported. Present only while forward, which the marks use, trails it (BASIS-1). A shard never has it."
+          $ref: "#/components/schemas/Decimal"
+    OracleSlice:
+      description: "SVI total variance w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)) at k = ln(strike / forward)."
+      type: object
+      required: [a, b, rho, m, sigma, seconds, round]
+      properties:
+        a:
+          $ref: "#/components/schemas/Decimal"
+        b:
+          $ref: "#/components/schemas/Decimal"
+        rho:
+          $ref: "#/components/schemas/Decimal"
+        m:
+          $ref: "#/components/schemas/Decimal"
+        sigma:
+          $ref: "#/components/schemas/Decimal"
+        seconds:
+          description: "The time to expiry for which the variance was fitted, in seconds of market time. The variance decays with the time left."
+          type: integer
+        round:
+          type: integer
+    OracleSurface:
+      description: "The fitted volatility surface of one expiry."
+      type: object
+      required: [slice, fault]
+      properties:
+        slice:
+          description: "The SVI slice nearest to volatilities. Under protocol version 1 marks stand on it, and it is null until one has been accepted."
+          oneOf:
+            - $ref: "#/components/schemas/OracleSlice"
+            - type: "null"
+        fault:
+          description: "Why the expiry is degraded: none, shape, wings, butterfly, calendar or jump."
+          type: string
+        volatilities:
+          description: "The nine volatilities that marks stand on: the medians after any repair (SURF-1). Absent under protocol version 1."
+          type: array
+          items:
+            $ref: "#/components/schemas/Decimal"
+        repaired:
+          description: "The check that the latest medians failed: none, wings, butterfly or calendar. Absent under protocol version 1."
+          type: string
+    OracleUnderlying:
+      type: object
+      required: [name, index, round, time, confidence, priceRange, nextPriceRange, expiries]
+      properties:
+        name:
+          type: string
+        index:
+          $ref: "#/components/schemas/Decimal"
+        round:
+          type: integer
+        time:
+          description: "Of the last complete round, in real time."
+          $ref: "#/components/schemas/Time"
+        confidence:
+          description: "Of that round, from 0 to 1; below 0.55 nothing may increase risk."
+          $ref: "#/components/schemas/Decimal"
+        priceRange:
+          description: "The largest spot move in the scenario grid, as a fraction of the index (rule Z4)."
+          $ref: "#/components/schemas/Decimal"
+        nextPriceRange:
+          description: "The price range from the next hour of market time."
+          $ref: "#/components/schemas/Decimal"
+        expiries:
+          type: array
+          items:
+            $ref: "#/components/schemas/OracleExpiry"
+    Order:
+      type: object
+      required: [id, instrument, side, price, quantity, filled, remaining, shown, volatility, state, timeInForce, goodTill, untilHeight, reduceOnly, postOnly, clientId, label]
+      properties:
+        id:
+          $ref: "#/components/schemas/Integer"
+        instrument:
+          type: string
+        side:
+          $ref: "#/components/schemas/Side"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        filled:
+          $ref: "#/components/schemas/Decimal"
+        totalFilled:
+          description: "Contracts filled since the order was first placed. Before protocol version 6, filled starts again with a new price or more quantity; it always does with a requote. The total of an amendment (action amendToTotal) is compared with filled. Absent beside a proof, and if the node's account history cannot tell."
+          $ref: "#/components/schemas/Decimal"
+        remaining:
+          $ref: "#/components/schemas/Decimal"
+        shown:
+          description: "The displayed quantity of an iceberg; null for other orders."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        volatility:
+          description: "The annual implied volatility of a volatility order; null for other orders."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        state:
+          type: string
+        timeInForce:
+          description: "One of gtc, gtt, gth or auctionOnly."
+          type: string
+        goodTill:
+          description: "When a gtt order expires, in ISO 8601; null for other orders."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        untilHeight:
+          description: "The last height at which a gth order trades; null for other orders."
+          type: [integer, "null"]
+        reduceOnly:
+          type: boolean
+        postOnly:
+          type: boolean
+        clientId:
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        label:
+          description: "A number that the trader chooses to group orders."
+          type: [integer, "null"]
+    OrderBook:
+      type: object
+      required: [instrument, bids, asks]
+      properties:
+        instrument:
+          type: string
+        bids:
+          type: array
+          items:
+            $ref: "#/components/schemas/BookOrder"
+        asks:
+          type: array
+          items:
+            $ref: "#/components/schemas/BookOrder"
+    OrderBookRead:
+      type: object
+      required: [instrument, bids, asks, height, stateRoot, consistency]
+      properties:
+        instrument:
+          type: string
+        bids:
+          description: "In priority order."
+          type: array
+          items:
+            $ref: "#/components/schemas/BookOrder"
+        asks:
+          description: "In priority order."
+          type: array
+          items:
+            $ref: "#/components/schemas/BookOrder"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    OrderHistory:
+      description: "One page of orders, newest first. It includes every block up to height, and may include later ones."
+      type: object
+      required: [account, orders, next, coverage, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        orders:
+          type: array
+          items:
+            $ref: "#/components/schemas/AccountOrder"
+        next:
+          description: "The cursor of the next page; null on the last. A page can be empty and still have one."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    OrderLookup:
+      description: "It includes every block up to height, and may include later ones."
+      type: object
+      required: [order, coverage, height, stateRoot, consistency]
+      properties:
+        order:
+          $ref: "#/components/schemas/AccountOrder"
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    OrderRead:
+      type: object
+      required: [order, account, height, stateRoot, consistency]
+      properties:
+        order:
+          $ref: "#/components/schemas/Order"
+        account:
+          $ref: "#/components/schemas/Hash"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/Proof"
+    OrdersEvent:
+      description: "Every order of a book, in a snapshot."
+      type: object
+      required: [height, books]
+      properties:
+        height:
+          type: integer
+        books:
+          description: "In a snapshot, one book with all its orders. Otherwise, the books that the block changed, with the orders that it touched."
+          type: array
+          items:
+            $ref: "#/components/schemas/OrderBook"
+    OutageAddOnEvent:
+      description: "DSR-8: the rate in force or the announced one has changed."
+      type: object
+      required: [underlying, addOnPpm, nextAddOnPpm, nextAt, height]
+      properties:
+        underlying:
+          type: string
+        addOnPpm:
+          description: "The rate in force, in ppm of the value of an account's net delta."
+          type: integer
+        nextAddOnPpm:
+          description: "The rate announced for `nextAt`. A stressed market cancels a rise."
+          type: integer
+        nextAt:
+          $ref: "#/components/schemas/Time"
+        height:
+          type: integer
+    OwnStandby:
+      description: "This node's own state as a standby validator."
+      type: object
+      required: [state, restEpochs, rejoins]
+      properties:
+        state:
+          type: string
+          enum: [nominated, standby, resting, ready]
+        restEpochs:
+          description: "Epochs of cooldown before it can declare itself ready."
+          type: integer
+        rejoins:
+          description: "Whether it will declare itself ready automatically."
+          type: boolean
     Packet:
+      description: "An unsettled packet from this network."
       type: object
       required: [number, sender, recipient, deadline, amount, positions, charge, escrow, parcel, conceded]
       properties:
@@ -7681,13 +5445,7 @@ components:
         positions:
           type: array
           items:
-            type: object
-            required: [instrument, quantity]
-            properties:
-              instrument:
-                type: string
-              quantity:
-                $ref: "#/components/schemas/Decimal"
+            $ref: "#/components/schemas/PacketPosition"
         charge:
           description: "What it took from the allowance."
           $ref: "#/components/schemas/Decimal"
@@ -7700,337 +5458,246 @@ components:
             - type: "null"
         conceded:
           type: boolean
-    Link:
+    PacketPosition:
       type: object
-      required: [link, packets, parcels, height, stateRoot, consistency]
+      required: [instrument, quantity]
       properties:
-        link:
-          $ref: "#/components/schemas/LinkSummary"
-        packets:
-          description: "The oldest 256 unsettled packets."
+        instrument:
+          type: string
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+    Parameters:
+      type: object
+      required: [protocolVersion, parameters, activations, market, height, stateRoot, consistency]
+      properties:
+        protocolVersion:
+          type: integer
+        parameters:
+          description: "Empty under protocol version 1."
           type: array
           items:
-            $ref: "#/components/schemas/Packet"
-        parcels:
-          description: "At most 256 parcels that wait to be collected."
+            $ref: "#/components/schemas/NetworkParameter"
+        activations:
+          description: "The versions after 1, oldest first."
           type: array
           items:
-            type: object
-            required: [account, packet, owner]
-            properties:
-              account:
-                $ref: "#/components/schemas/Hash"
-              packet:
-                type: integer
-              owner:
-                $ref: "#/components/schemas/Hash"
+            $ref: "#/components/schemas/Activation"
+        market:
+          $ref: "#/components/schemas/MarketTerms"
         height:
           type: integer
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
-          type: string
-    ShardTerms:
+          $ref: "#/components/schemas/Consistency"
+    Payment:
       type: object
-      required: [hash, genesisRoot, committee, bond, stake, dailyAllowance, segmentMilliseconds, challengeMilliseconds, tickMilliseconds, haltMilliseconds, verdictMilliseconds]
+      required: [action, kind, amount, account]
       properties:
-        hash:
-          description: "What an approval names."
+        action:
+          description: "The index of the action in its transaction."
+          type: integer
+        kind:
+          description: "Such as deposit, withdrawal or transfer. Later versions may add kinds."
+          type: string
+        amount:
+          description: "In USD, without fees. The kind gives its direction, and it is negative only where an action can go both ways."
+          $ref: "#/components/schemas/Decimal"
+        account:
+          description: "The account that is credited or debited. If there is a recipient, it is the one that pays."
           $ref: "#/components/schemas/Hash"
-        genesisRoot:
+        recipient:
           $ref: "#/components/schemas/Hash"
-        committee:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        bond:
-          $ref: "#/components/schemas/Decimal"
-        stake:
-          $ref: "#/components/schemas/Decimal"
-        dailyAllowance:
-          $ref: "#/components/schemas/Decimal"
-        segmentMilliseconds:
-          type: integer
-        challengeMilliseconds:
-          type: integer
-        tickMilliseconds:
-          type: integer
-        haltMilliseconds:
-          type: integer
-        verdictMilliseconds:
-          type: integer
-    ShardSummary:
+    PendingBatch:
       type: object
-      required: [id, name, state, closure, vault, signed, posted, accepted, disputes, messagesSent, messagesExecuted, haltsInMilliseconds, nearHalt]
+      required: [book, sheet, admittedAt, dueAt, voided]
       properties:
-        id:
-          description: "The shard's chain ID."
-          $ref: "#/components/schemas/Hash"
-        name:
-          type: string
-        state:
-          type: string
-          enum: [bonding, open, closed, valuing, finished]
-        closure:
-          oneOf:
-            - type: string
-              enum: [invalid, undecided, halted, congested, anchorResumed, unbonded]
-            - type: "null"
-        vault:
-          $ref: "#/components/schemas/Decimal"
-        signed:
-          description: "The number of the newest signed checkpoint; posted and accepted likewise."
+        book:
           type: integer
-        posted:
+        sheet:
           type: integer
-        accepted:
-          type: integer
-        disputes:
-          description: "Challenged checkpoints that are not decided."
-          type: array
-          items:
-            type: integer
-        messagesSent:
-          type: integer
-        messagesExecuted:
-          description: "By the last accepted checkpoint."
-          type: integer
-        haltsInMilliseconds:
-          description: "Running time left to answer a notice; null without one."
-          oneOf:
-            - type: integer
-            - type: "null"
-        nearHalt:
-          description: "Less than half of the halt period is left."
+        admittedAt:
+          description: "Block times."
+          $ref: "#/components/schemas/Time"
+        dueAt:
+          $ref: "#/components/schemas/Time"
+        voided:
+          description: "A voided batch keeps its place until it is due."
           type: boolean
-    ShardCheckpoint:
+    Position:
       type: object
-      description: "The fields from hash to messagesExecuted are null until a quorum has signed. The height and time are the shard's."
-      required: [number, state, hash, height, time, stateRoot, messagesExecuted, signers, attestations, challenger, validVerdicts, invalidVerdicts, millisecondsLeft]
+      required: [instrument, quantity, averagePrice, markPrice]
       properties:
-        number:
-          type: integer
-        state:
+        instrument:
           type: string
-          enum: [signing, signed, posted, challenged, accepted, void]
-        hash:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
+        quantity:
+          description: "Negative if short."
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          description: "Empty while there is no mark."
+          $ref: "#/components/schemas/DecimalOrEmpty"
+    PositionGreeks:
+      description: "The Greeks of a whole position: those of one long contract, times the signed quantity."
+      type: object
+      required: [delta, gamma, vegaPerPoint, thetaPerDay]
+      properties:
+        delta:
+          description: "In units of the underlying."
+          $ref: "#/components/schemas/Decimal"
+        gamma:
+          description: "The change of `delta` when the price rises by one USD."
+          $ref: "#/components/schemas/Decimal"
+        vegaPerPoint:
+          $ref: "#/components/schemas/Decimal"
+        thetaPerDay:
+          $ref: "#/components/schemas/Decimal"
+    PositionMovedEvent:
+      type: object
+      required: [from, to, instrument, quantity, price, entry, height]
+      properties:
+        from:
+          $ref: "#/components/schemas/Hash"
+        to:
+          $ref: "#/components/schemas/Hash"
+        instrument:
+          type: string
+        quantity:
+          description: "What the receiver got: negative for a short position."
+          $ref: "#/components/schemas/Decimal"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        entry:
+          description: "The cost basis for the receiver's average price, with the sign of `quantity`: price times `quantity` or, between one owner's accounts, the original cost."
+          $ref: "#/components/schemas/Decimal"
         height:
+          type: integer
+    PositionProfit:
+      description: "P&L in one instrument."
+      type: object
+      required: [instrument, quantity, averagePrice, markPrice, realised, unrealised, fees, net]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          description: "Null, like the mark, for a closed position."
           oneOf:
-            - type: integer
+            - $ref: "#/components/schemas/Decimal"
             - type: "null"
-        time:
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        realised:
+          description: "Before fees."
+          $ref: "#/components/schemas/Decimal"
+        unrealised:
+          $ref: "#/components/schemas/Decimal"
+        fees:
+          $ref: "#/components/schemas/Decimal"
+        net:
+          description: "Realised plus unrealised, less fees."
+          $ref: "#/components/schemas/Decimal"
+    PositionsTransferredEvent:
+      description: "The end of a transfer of positions; those that moved stand before it."
+      type: object
+      required: [from, to, positions, cash, fromFee, toFee, height]
+      properties:
+        from:
+          $ref: "#/components/schemas/Hash"
+        to:
+          $ref: "#/components/schemas/Hash"
+        positions:
+          description: "Number of positions moved. They are in the preceding events."
+          type: integer
+        cash:
+          description: "Cash paid by `from` to `to`; negative for the opposite direction."
+          $ref: "#/components/schemas/Decimal"
+        fromFee:
+          $ref: "#/components/schemas/Decimal"
+        toFee:
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+    PredictedShare:
+      type: object
+      required: [milliseconds, final]
+      properties:
+        milliseconds:
+          type: integer
+        final:
+          description: "From 0 to 1; null without samples."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    PredictionError:
+      description: "Predicted latency against the probes of the following minute, over at most 60 minutes (DSR-3)."
+      type: object
+      required: [minutes, minutesWithinTolerance, p50, p90, latest]
+      properties:
+        minutes:
+          description: "Minutes compared, at most 60."
+          type: integer
+        minutesWithinTolerance:
+          description: "Minutes in which both quantiles were within 20 %."
+          type: integer
+        p50:
+          description: "The mean absolute error as a fraction of the observed median; null if no minute had finite values."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        p90:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        latest:
+          $ref: "#/components/schemas/PredictionMinute"
+    PredictionMinute:
+      type: object
+      required: [until, samples, p50, p90]
+      properties:
+        until:
+          $ref: "#/components/schemas/Time"
+        samples:
+          type: integer
+        p50:
+          $ref: "#/components/schemas/PredictionPair"
+        p90:
+          $ref: "#/components/schemas/PredictionPair"
+    PredictionPair:
+      description: "Null stands for an infinite latency."
+      type: object
+      required: [predictedMilliseconds, observedMilliseconds, error]
+      properties:
+        predictedMilliseconds:
+          type: [number, "null"]
+        observedMilliseconds:
+          type: [number, "null"]
+        error:
+          description: "(predicted - observed) / observed."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    PriceEvent:
+      type: object
+      required: [underlying, expiry, round, price, height]
+      properties:
+        underlying:
+          type: string
+        expiry:
+          description: "Null for the index."
           oneOf:
             - $ref: "#/components/schemas/Time"
             - type: "null"
-        stateRoot:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        messagesExecuted:
-          oneOf:
-            - type: integer
-            - type: "null"
-        signers:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        attestations:
+        round:
           type: integer
-        challenger:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        validVerdicts:
-          type: integer
-        invalidVerdicts:
-          type: integer
-        millisecondsLeft:
-          description: "Running time left of the challenge period or the verdict period."
-          oneOf:
-            - type: integer
-            - type: "null"
-    Shard:
-      type: object
-      required: [shard, terms, flows, allowanceLeft, messageFee, challenges, bonds, checkpoints, closingMarks, payoutVotes, payouts, height, stateRoot, consistency]
-      properties:
-        shard:
-          $ref: "#/components/schemas/ShardSummary"
-        terms:
-          $ref: "#/components/schemas/ShardTerms"
-        flows:
-          type: object
-          description: "All cash that has entered and left the vault. The surplus went to the anchor's insurance fund."
-          required: [deposited, slashed, paid, surplus]
-          properties:
-            deposited:
-              $ref: "#/components/schemas/Decimal"
-            slashed:
-              $ref: "#/components/schemas/Decimal"
-            paid:
-              $ref: "#/components/schemas/Decimal"
-            surplus:
-              $ref: "#/components/schemas/Decimal"
-        allowanceLeft:
-          $ref: "#/components/schemas/Decimal"
-        messageFee:
-          $ref: "#/components/schemas/Decimal"
-        challenges:
-          type: integer
-        bonds:
-          description: "Those that are neither released nor lost."
-          type: array
-          items:
-            type: object
-            required: [key, account, amount]
-            properties:
-              key:
-                $ref: "#/components/schemas/Hash"
-              account:
-                $ref: "#/components/schemas/Hash"
-              amount:
-                $ref: "#/components/schemas/Decimal"
-        checkpoints:
-          description: "The last accepted ones and all later ones, ascending."
-          type: array
-          items:
-            $ref: "#/components/schemas/ShardCheckpoint"
-        closingMarks:
-          oneOf:
-            - type: array
-              items:
-                type: object
-                required: [instrument, price]
-                properties:
-                  instrument:
-                    type: string
-                  price:
-                    $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        payoutVotes:
-          type: integer
-        payouts:
-          oneOf:
-            - type: object
-              description: "The total includes what was paid before the closure."
-              required: [root, total]
-              properties:
-                root:
-                  $ref: "#/components/schemas/Hash"
-                total:
-                  $ref: "#/components/schemas/Decimal"
-            - type: "null"
-        paid:
-          description: "With owner: all that the vault has paid that owner."
+        price:
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    HomeLink:
-      type: object
-      description: "A shard's link to its anchor."
-      required: [anchor, messagesExecuted, anchorTime, received, sentHome]
-      properties:
-        anchor:
-          $ref: "#/components/schemas/Hash"
-        messagesExecuted:
-          type: integer
-        anchorTime:
-          description: "The anchor's time in the delivery of the newest prices."
-          oneOf:
-            - $ref: "#/components/schemas/Time"
-            - type: "null"
-        received:
-          $ref: "#/components/schemas/Decimal"
-        sentHome:
-          $ref: "#/components/schemas/Decimal"
-        ownerSentHome:
-          description: "With owner: all that this owner has sent home."
-          $ref: "#/components/schemas/Decimal"
-    Shards:
-      type: object
-      required: [shards, proposals, home, height, stateRoot, consistency]
-      properties:
-        shards:
-          description: "The newest 64, in order of admission."
-          type: array
-          items:
-            $ref: "#/components/schemas/ShardSummary"
-        proposals:
-          type: array
-          items:
-            type: object
-            description: "A registration that a quorum has yet to approve."
-            required: [id, name, terms, proposer, approvals]
-            properties:
-              id:
-                $ref: "#/components/schemas/Hash"
-              name:
-                type: string
-              terms:
-                $ref: "#/components/schemas/ShardTerms"
-              proposer:
-                $ref: "#/components/schemas/Hash"
-              approvals:
-                type: array
-                items:
-                  $ref: "#/components/schemas/Hash"
-        home:
-          description: "Null unless this network is a shard."
-          oneOf:
-            - $ref: "#/components/schemas/HomeLink"
-            - type: "null"
-        height:
-          type: integer
-        stateRoot:
-          $ref: "#/components/schemas/Hash"
-        consistency:
-          type: string
-    InterchainStatus:
-      type: object
-      description: "Absent unless the network has links or shards, or is a shard."
-      required: [links, shards, proposals, home]
-      properties:
-        links:
-          type: object
-          description: "All links together."
-          required: [opening, open, stopped, sent, unsettled, returned, received, refused, escrow, overdueSeconds]
-          properties:
-            opening:
-              type: integer
-            open:
-              type: integer
-            stopped:
-              type: integer
-            sent:
-              type: integer
-            unsettled:
-              type: integer
-            returned:
-              type: integer
-            received:
-              type: integer
-            refused:
-              type: integer
-            escrow:
-              $ref: "#/components/schemas/Decimal"
-            overdueSeconds:
-              type: integer
-        shards:
-          type: array
-          items:
-            $ref: "#/components/schemas/ShardSummary"
-        proposals:
-          type: integer
-        home:
-          oneOf:
-            - $ref: "#/components/schemas/HomeLink"
-            - type: "null"
     PrivateBook:
       type: object
       required: [number, state, closure, member, pool, terms, term, series, seats, cash, netDeposits, unpaid, sheets, batches, lastBatch]
@@ -8038,11 +5705,11 @@ components:
         number:
           type: integer
         state:
-          description: "open or closed"
+          description: "Either open or closed."
           type: string
         closure:
-          description: "silence, notice, thinShare or liquidation"
-          type: ["string", "null"]
+          description: "One of silence, notice, thinShare or liquidation."
+          type: [string, "null"]
         member:
           $ref: "#/components/schemas/Hash"
         pool:
@@ -8078,24 +5745,71 @@ components:
           oneOf:
             - $ref: "#/components/schemas/BatchOutcome"
             - type: "null"
-    PrivateBookTerms:
+    PrivateBookDeadline:
+      description: "When the book closes unless its member acts."
       type: object
-      description: "Fixed when the book is created."
-      required: [sheetAgeMilliseconds, silenceMilliseconds, noticeMilliseconds, claimPeriodMilliseconds, spacingMilliseconds, reserve]
+      required: [reason, millisecondsLeft]
       properties:
-        sheetAgeMilliseconds:
+        reason:
+          type: string
+          enum: [silence, notice]
+        millisecondsLeft:
           type: integer
-        silenceMilliseconds:
+    PrivateBookEvent:
+      description: "An event of a private book (docs/spec/operations/http.md). The cash and positions that it moves have events of their own."
+      type: object
+      required: [height, kind, book, seat, number, account, amount, reason]
+      properties:
+        height:
           type: integer
-        noticeMilliseconds:
+        kind:
+          type: string
+        book:
           type: integer
-        claimPeriodMilliseconds:
+        seat:
           type: integer
-        spacingMilliseconds:
+        number:
+          description: "Of the sheet, batch or term, or the reason for a closure, depending on the kind."
           type: integer
-        reserve:
-          description: "What the member's share must have to spare after each batch."
+        account:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        amount:
           $ref: "#/components/schemas/Decimal"
+        reason:
+          description: "A rejection code."
+          type: [string, "null"]
+    PrivateBookRead:
+      type: object
+      required: [privateBook, seats, sheet, pendingBatch, deadline, height, stateRoot, consistency]
+      properties:
+        privateBook:
+          $ref: "#/components/schemas/PrivateBook"
+        seats:
+          type: array
+          items:
+            $ref: "#/components/schemas/Seat"
+        sheet:
+          description: "The number of the sheet that a batch can be proven against."
+          type: [integer, "null"]
+        pendingBatch:
+          oneOf:
+            - $ref: "#/components/schemas/PendingBatch"
+            - type: "null"
+        deadline:
+          description: "The running time until the book closes, unless its member acts. Null for a closed book."
+          oneOf:
+            - $ref: "#/components/schemas/PrivateBookDeadline"
+            - type: "null"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/Proof"
     PrivateBookSeries:
       type: object
       required: [instrument, quantity, payoffPerLot]
@@ -8110,118 +5824,23 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
-    BatchOutcome:
+    PrivateBookTerms:
+      description: "Fixed when the book is created."
       type: object
-      required: [sheet, height, digest, refusal]
+      required: [sheetAgeMilliseconds, silenceMilliseconds, noticeMilliseconds, claimPeriodMilliseconds, spacingMilliseconds, reserve]
       properties:
-        sheet:
+        sheetAgeMilliseconds:
           type: integer
-        height:
+        silenceMilliseconds:
           type: integer
-        digest:
-          description: "Of everything that was judged, as novation verify prints it. Null for a voided batch."
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        refusal:
-          description: "A rejection code, or null if the batch was committed."
-          type: ["string", "null"]
-    PendingBatch:
-      type: object
-      required: [book, sheet, admittedAt, dueAt, voided]
-      properties:
-        book:
+        noticeMilliseconds:
           type: integer
-        sheet:
+        claimPeriodMilliseconds:
           type: integer
-        admittedAt:
-          $ref: "#/components/schemas/Time"
-        dueAt:
-          $ref: "#/components/schemas/Time"
-        voided:
-          description: "A voided batch keeps its place until it is due."
-          type: boolean
-    Seat:
-      type: object
-      required: [number, state, client, sequence, deposited, withdrawn, noticeGiven, owed]
-      properties:
-        number:
+        spacingMilliseconds:
           type: integer
-        state:
-          description: "active or opened"
-          type: string
-        client:
-          $ref: "#/components/schemas/Hash"
-        sequence:
-          description: "Of the last committed state, or 0."
-          type: integer
-        deposited:
-          description: "Cumulative."
-          $ref: "#/components/schemas/Decimal"
-        withdrawn:
-          description: "Cumulative."
-          $ref: "#/components/schemas/Decimal"
-        noticeGiven:
-          type: boolean
-        owed:
-          description: "Null while the seat is active."
-          oneOf:
-            - $ref: "#/components/schemas/Decimal"
-            - type: "null"
-    SeatCommitments:
-      type: object
-      description: "Compressed ristretto255 points. The lists are in the order of the book's series."
-      required: [cash, long, short]
-      properties:
-        cash:
-          $ref: "#/components/schemas/Hash"
-        long:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-        short:
-          type: array
-          items:
-            $ref: "#/components/schemas/Hash"
-    Sheet:
-      type: object
-      required: [number, time, term, forward, priceRange, series, deposits]
-      properties:
-        number:
-          type: integer
-        time:
-          $ref: "#/components/schemas/Time"
-        term:
-          type: integer
-        forward:
-          $ref: "#/components/schemas/Decimal"
-        priceRange:
-          description: "The largest move of the forward in the scenarios."
-          $ref: "#/components/schemas/Decimal"
-        series:
-          type: array
-          items:
-            $ref: "#/components/schemas/SheetSeries"
-        deposits:
-          description: "Of the active seats, by ascending number."
-          type: array
-          items:
-            $ref: "#/components/schemas/Decimal"
-    SheetSeries:
-      type: object
-      description: "All amounts are for one lot of 0.001 contracts."
-      required: [instrument, values, longCharge, shortCharge]
-      properties:
-        instrument:
-          type: string
-        values:
-          description: "In each of the forty scenarios."
-          type: array
-          items:
-            $ref: "#/components/schemas/Decimal"
-        longCharge:
-          $ref: "#/components/schemas/Decimal"
-        shortCharge:
+        reserve:
+          description: "What the member's share must have to spare after each batch."
           $ref: "#/components/schemas/Decimal"
     PrivateBooks:
       type: object
@@ -8241,44 +5860,1166 @@ components:
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
-          type: string
-    PrivateBookRead:
+          $ref: "#/components/schemas/Consistency"
+    ProbeDeadline:
+      description: "DSR(T) from probes, with its 95 % interval (DSR-2). Decimal strings from 0 to 1; null before the first probe."
       type: object
-      required: [privateBook, seats, sheet, pendingBatch, deadline, height, stateRoot, consistency]
+      required: [milliseconds, share, low, high, effectiveSamples]
       properties:
-        privateBook:
-          $ref: "#/components/schemas/PrivateBook"
-        seats:
+        milliseconds:
+          type: integer
+        share:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        low:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        high:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        effectiveSamples:
+          description: "The seconds probed, divided by the larger of 60 and twice the longest run of failures."
+          type: number
+    ProbeOutcomes:
+      description: "Probes by outcome. Refused, missed, unfinished and down are failures."
+      type: object
+      required: [measured, carried, pending, refused, missed, unfinished, down]
+      properties:
+        measured:
+          type: integer
+        carried:
+          description: "Not sent: the latency is inferred from other probes and blocks."
+          type: integer
+        pending:
+          type: integer
+        refused:
+          type: integer
+        missed:
+          description: "The process was paused."
+          type: integer
+        unfinished:
+          type: integer
+        down:
+          description: "The node was not running."
+          type: integer
+    ProbeWindow:
+      description: "The probes behind `probes`."
+      type: object
+      required: [name, seconds, samples, outcomes, failingSeconds, tradableShare, latency]
+      properties:
+        name:
+          description: "Either 1h or 24h."
+          type: string
+        seconds:
+          description: "How much of the window the node has probed."
+          type: integer
+        samples:
+          type: integer
+        outcomes:
+          $ref: "#/components/schemas/ProbeOutcomes"
+        failingSeconds:
+          description: "How long probes have now failed without a break."
+          type: integer
+        tradableShare:
+          description: "The share of time in which the market was open and a probe was final within 3 s, as a decimal from 0 to 1 (DSR-10). Null before the first probe."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        latency:
+          description: "A quantile that falls on a failed probe is infinite, and null. The whole object is null before the first probe."
+          oneOf:
+            - $ref: "#/components/schemas/LatencyQuantiles"
+            - type: "null"
+    Profit:
+      description: "P&L at exactly this height."
+      type: object
+      required: [account, positions, next, totals, reconciliation, coverage, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        positions:
+          description: "The open positions, on the first page, and then closed ones."
           type: array
           items:
-            $ref: "#/components/schemas/Seat"
-        sheet:
-          description: "The number of the sheet that a batch can be proven against."
-          type: ["integer", "null"]
-        pendingBatch:
-          oneOf:
-            - $ref: "#/components/schemas/PendingBatch"
-            - type: "null"
-        deadline:
-          description: "The running time until the book closes, unless its member acts. Null for a closed book."
-          oneOf:
-            - type: object
-              required: [reason, millisecondsLeft]
-              properties:
-                reason:
-                  type: string
-                  enum: [silence, notice]
-                millisecondsLeft:
-                  type: integer
-            - type: "null"
+            $ref: "#/components/schemas/PositionProfit"
+        next:
+          description: "The cursor of the next page; null on the last."
+          type: [string, "null"]
+        totals:
+          $ref: "#/components/schemas/ProfitTotals"
+        reconciliation:
+          $ref: "#/components/schemas/Reconciliation"
+        coverage:
+          $ref: "#/components/schemas/Coverage"
         height:
           type: integer
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
+          $ref: "#/components/schemas/Consistency"
+    ProfitTotals:
+      description: "Over all positions, on every page. The fees include those of position transfers and sealed orders."
+      type: object
+      required: [realised, unrealised, fees, liquidation, net]
+      properties:
+        realised:
+          description: "Before fees."
+          $ref: "#/components/schemas/Decimal"
+        unrealised:
+          $ref: "#/components/schemas/Decimal"
+        fees:
+          $ref: "#/components/schemas/Decimal"
+        liquidation:
+          description: "Liquidation fees and rewards, and losses from defaults and slashing; negative for a loss."
+          $ref: "#/components/schemas/Decimal"
+        net:
+          description: "Realised plus unrealised plus liquidation, less fees."
+          $ref: "#/components/schemas/Decimal"
+    Proof:
+      description: "A record with its path in the state tree and the certificate of the root: enough to check it without the node."
+      type: object
+      required: [records, stateRoot, certificate]
+      properties:
+        records:
+          type: array
+          items:
+            $ref: "#/components/schemas/ProvenRecord"
+        solvency:
+          description: "Absent if the account does not exist."
+          $ref: "#/components/schemas/ProofSolvency"
+        totals:
+          description: "Only for a delayed withdrawal: the record with the engine's time."
+          $ref: "#/components/schemas/ProvenRecord"
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        certificate:
+          $ref: "#/components/schemas/Certificate"
+    ProofSolvency:
+      description: "Shows that the account's balance is in the sum of all that the house owes."
+      type: object
+      required: [owed, held, accounts, path]
+      properties:
+        owed:
+          $ref: "#/components/schemas/Decimal"
+        held:
+          description: "Deposits less withdrawals."
+          $ref: "#/components/schemas/Decimal"
+        accounts:
+          type: integer
+        path:
+          description: "Canonical bytes of the way to the root of the sum tree."
+          $ref: "#/components/schemas/Hex"
+    Protection:
+      description: "What the account's quotes in one underlying may trade, and what they have traded. The limits are those of the action `protect`, and null means no limit."
+      type: object
+      required: [underlying, window, quantity, delta, vega, trades, freeze, used, windowEnds, isFrozen, frozenUntil]
+      properties:
+        underlying:
           type: string
+        window:
+          description: "The window in which the limits apply, such as 5s."
+          type: string
+        quantity:
+          description: "Number of contracts."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        delta:
+          description: "Net delta, in contracts."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        vega:
+          description: "Net vega, in USD per volatility point."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        trades:
+          description: "Number of fills."
+          type: [integer, "null"]
+        freeze:
+          description: "How long quotes are rejected after a limit is reached; null means until the limits are set again."
+          type: [string, "null"]
+        used:
+          description: "What quotes have traded in the current window."
+          $ref: "#/components/schemas/ProtectionUsed"
+        windowEnds:
+          description: "Null if no window is open. The next fill opens one."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        isFrozen:
+          description: "Whether quotes are currently rejected."
+          type: boolean
+        frozenUntil:
+          description: "Null if quotes are accepted, or are rejected until the limits are set again."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+    ProtectionUsed:
+      type: object
+      required: [quantity, delta, vega, trades]
+      properties:
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        delta:
+          $ref: "#/components/schemas/Decimal"
+        vega:
+          $ref: "#/components/schemas/Decimal"
+        trades:
+          type: integer
+    ProvenRecord:
+      description: "A record of the state, with its path in the state tree."
+      type: object
+      required: [table, key, value, path]
+      properties:
+        table:
+          type: integer
+        key:
+          $ref: "#/components/schemas/Hex"
+        value:
+          description: "Null where the proof shows that there is no such record."
+          oneOf:
+            - $ref: "#/components/schemas/Hex"
+            - type: "null"
+        path:
+          $ref: "#/components/schemas/Hex"
+    Receipt:
+      description: "Where a transaction stands and what it did."
+      type: object
+      required: [transaction, height, index, stateRoot, status, orders, fills, proof, error]
+      properties:
+        transaction:
+          $ref: "#/components/schemas/Hash"
+        height:
+          type: [integer, "null"]
+        index:
+          description: "Position in its block's execution order."
+          type: [integer, "null"]
+        stateRoot:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        status:
+          description: "One of final, accepted, queued, rejected or unknown."
+          type: string
+        orders:
+          type: array
+          items:
+            $ref: "#/components/schemas/ReceiptOrder"
+        fills:
+          type: array
+          items:
+            $ref: "#/components/schemas/Fill"
+        fee:
+          description: "The sum of the fees of the fills; absent until the transaction has executed."
+          $ref: "#/components/schemas/Decimal"
+        withdrawals:
+          description: "Numbers of the withdrawals that it requested, if any."
+          type: array
+          items:
+            type: integer
+        combos:
+          description: "Names of the combos that it created, if any."
+          type: array
+          items:
+            type: string
+        payments:
+          description: "Not proven: the amount and the account of each executed action that moves money. Left out if there is none."
+          type: array
+          items:
+            $ref: "#/components/schemas/Payment"
+        refused:
+          description: "The rejected actions of a best-effort transaction, if any."
+          type: array
+          items:
+            $ref: "#/components/schemas/RefusedAction"
+        duplicateOf:
+          description: "With `duplicateClientId`: the transaction that has the client ID."
+          $ref: "#/components/schemas/Hash"
+        sealed:
+          description: "Only for an envelope that was admitted to the queue, or refused as `badSeal`."
+          $ref: "#/components/schemas/SealedReceipt"
+        figures:
+          description: "Only in the answer to a submission."
+          $ref: "#/components/schemas/RejectionFigures"
+        newAccounts:
+          description: "Only in the answer to a submission, and not proven: accounts that its deposits opened (from protocol version 4), or will open once a quorum has attested them."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        remaining:
+          description: "Only in the answer to a revocation, and not proven: what the key still has open on the account."
+          $ref: "#/components/schemas/RemainingOrders"
+        stopWarnings:
+          description: "Only in the answer to a submission, and not proven: stop and take-profit orders that outlast a position which it closed, reversed or opened."
+          type: array
+          items:
+            $ref: "#/components/schemas/StopWarning"
+        proof:
+          oneOf:
+            - $ref: "#/components/schemas/Certificate"
+            - type: "null"
+        error:
+          oneOf:
+            - $ref: "#/components/schemas/ErrorDetail"
+            - type: "null"
+        consistency:
+          description: "Present only in the response to a read."
+          $ref: "#/components/schemas/Consistency"
+    ReceiptInclusion:
+      description: "Present only in a receipt proof: the receipt's Merkle path to the state root."
+      type: object
+      required: [outcome, record, recordPath, path]
+      properties:
+        outcome:
+          description: "Canonical bytes of what the transaction did."
+          $ref: "#/components/schemas/Hex"
+        record:
+          description: "Canonical bytes of the state's record that holds the root over the receipts, and its path in the state tree."
+          $ref: "#/components/schemas/Hex"
+        recordPath:
+          $ref: "#/components/schemas/Hex"
+        path:
+          description: "Siblings from the receipt to that root, lowest first."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        signed:
+          description: "The transaction's canonical bytes, which prove the sides of its orders; absent if it is sealed, pruned or out of reach."
+          $ref: "#/components/schemas/Hex"
+        headers:
+          description: "Only in earlierReceipt: the headers that lead up to the certified one."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hex"
+        roots:
+          description: "Only if no header names the root after the receipt's block: the record of recent roots in the state at height."
+          $ref: "#/components/schemas/ReceiptInclusionRoots"
+    ReceiptInclusionRoots:
+      description: "The record of recent state roots in the state at `height`, and its path."
+      type: object
+      required: [height, value, path]
+      properties:
+        height:
+          type: integer
+        value:
+          $ref: "#/components/schemas/Hex"
+        path:
+          $ref: "#/components/schemas/Hex"
+    ReceiptOrder:
+      type: object
+      required: [id, instrument, price, filled, remaining, state, error]
+      properties:
+        id:
+          description: "0 for a rejected order, which has no id."
+          $ref: "#/components/schemas/Integer"
+        clientId:
+          description: "Absent if the order has none."
+          $ref: "#/components/schemas/Integer"
+        instrument:
+          type: string
+        side:
+          description: "buy or sell. Absent for a cancel, an amendment that did not trade, and a sealed order that neither traded nor rests. The proof does not cover the side of a sealed order without fills."
+          $ref: "#/components/schemas/Side"
+        price:
+          description: "The price at which the remainder rests; null if nothing rests."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        filled:
+          description: "What this transaction has traded of the order. For one that a cancel has removed, what it had filled before."
+          $ref: "#/components/schemas/Decimal"
+        remaining:
+          $ref: "#/components/schemas/Decimal"
+        state:
+          type: string
+        error:
+          description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
+          type: [string, "null"]
+        rule:
+          description: "An order that was stopped after some fills has it too."
+          $ref: "#/components/schemas/BindingRule"
+        deposit:
+          description: "For the contracts that have not traded."
+          $ref: "#/components/schemas/GapDeposit"
+    Reconciliation:
+      description: "Opening, deposits, transfers, collateral and the net P&L add up to `equity`."
+      type: object
+      required: [opening, deposits, transfers, collateral, equity, cash]
+      properties:
+        opening:
+          $ref: "#/components/schemas/Decimal"
+        deposits:
+          $ref: "#/components/schemas/Decimal"
+        transfers:
+          $ref: "#/components/schemas/Decimal"
+        collateral:
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          description: "Cash and positions at their marks. The margin of a collateralised account counts only its cash."
+          $ref: "#/components/schemas/Decimal"
+        cash:
+          $ref: "#/components/schemas/Decimal"
+    Refusal:
+      description: "Why a proposal, an approval or a withdrawal would be refused now."
+      type: object
+      required: [code, message, height, stateRoot, consistency]
+      properties:
+        code:
+          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted (SERVICE-3)."
+          type: [string, "null"]
+        message:
+          type: [string, "null"]
+        change:
+          description: "What is proposed or approved."
+          $ref: "#/components/schemas/ChangeForecast"
+        safety:
+          description: "For a change that moves a seat: what it would cost in blocks, proofs, prices and gateways (GUARD-2). The chain does not enforce this, so it is no part of code."
+          $ref: "#/components/schemas/SafetyVerdict"
+        equalChanges:
+          description: "For a proposal: the pending changes that ask for the same, the approved ones first, and then the oldest. Empty for a payment or a correction."
+          type: array
+          items:
+            $ref: "#/components/schemas/RefusalEqualChange"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    RefusalAdvice:
+      type: object
+      required: [message, hint]
+      properties:
+        message:
+          description: "Why the request was refused."
+          type: string
+        hint:
+          description: "What to do about it."
+          type: string
+    RefusalEqualChange:
+      description: "A pending change that asks for the same as a proposal."
+      type: object
+      required: [id, isOwn]
+      properties:
+        id:
+          type: integer
+        isOwn:
+          description: "Whether the signer has proposed it."
+          type: boolean
+    RefusedAction:
+      type: object
+      required: [action, error]
+      properties:
+        action:
+          description: "The action's index in the transaction, starting at 0."
+          type: integer
+        error:
+          $ref: "#/components/schemas/ErrorDetail"
+    RefusedLine:
+      type: object
+      required: [line, reason, message]
+      properties:
+        line:
+          description: "Line number in the request, starting at 1 and ignoring blank lines."
+          type: integer
+        reason:
+          description: "One of malformed, unlisted, stale, early or wild."
+          type: string
+        message:
+          type: string
+    RejectionFigures:
+      description: "The limit that the first rejected order, withdrawal or transfer broke. The node looks it up after the block, so it is not proven, and only the answer to the submission has it. See docs/spec/operations/http.md."
+      type: object
+      required: [action, height]
+      properties:
+        action:
+          description: "The index of the rejected action."
+          type: integer
+        height:
+          description: "The state that the figures are from."
+          type: integer
+        instrument:
+          description: "With badPrice, badQuantity and outsideBand, as are tick, lot and `markPrice`."
+          type: string
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          $ref: "#/components/schemas/Decimal"
+        requiredMargin:
+          description: "With insufficientMargin: initial margin plus outage add-on, with the order resting or the cash gone. With marginCall: the present initial margin."
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          description: "On the same assumption. Without `requiredMargin`, the present equity."
+          $ref: "#/components/schemas/Decimal"
+        shortfall:
+          description: "`requiredMargin` minus equity, and at least 0."
+          $ref: "#/components/schemas/Decimal"
+        balance:
+          description: "For a withdrawal, a transfer or a bond: the account's cash."
+          $ref: "#/components/schemas/Decimal"
+        withdrawable:
+          description: "For a withdrawal, a transfer or a bond: the most that can leave the account now."
+          $ref: "#/components/schemas/Decimal"
+        summary:
+          description: "The figures as text for people."
+          type: string
+    Reliability:
+      description: "DSR(T), the share of orders that are final and executed within T. `probes`, `probeWindow` and `timeline` come from a validator's probes. `deadlines`, `final`, `proven` and `window` come from the transactions that the node accepted."
+      type: object
+      required: [summary, probes, probeWindow, timeline, predictionError, deadlines, final, proven, window, blocks, predicted, structure, height, stateRoot, consistency]
+      properties:
+        summary:
+          description: "The result in words, which leads with any outage or halt; its wording may change."
+          type: string
+        probes:
+          description: "Empty on an observer."
+          type: array
+          items:
+            $ref: "#/components/schemas/ProbeDeadline"
+        probeWindow:
+          description: "Null on an observer."
+          oneOf:
+            - $ref: "#/components/schemas/ProbeWindow"
+            - type: "null"
+        timeline:
+          description: "Null on an observer."
+          oneOf:
+            - $ref: "#/components/schemas/ReliabilityTimeline"
+            - type: "null"
+        downtime:
+          description: "Only on an observer, once it has first served."
+          $ref: "#/components/schemas/ObserverDowntime"
+        predictionError:
+          description: "Null until a prediction has been compared with a minute of probes."
+          oneOf:
+            - $ref: "#/components/schemas/PredictionError"
+            - type: "null"
+        deadlines:
+          type: array
+          items:
+            $ref: "#/components/schemas/ReliabilityDeadline"
+        final:
+          $ref: "#/components/schemas/LatencyQuantiles"
+        proven:
+          $ref: "#/components/schemas/LatencyQuantiles"
+        window:
+          $ref: "#/components/schemas/ReliabilityWindow"
+        blocks:
+          $ref: "#/components/schemas/ReliabilityBlocks"
+        predicted:
+          description: "Predictions from link measurements; empty on an observer, without a quorum, and above 31 validators."
+          type: array
+          items:
+            $ref: "#/components/schemas/ReliabilityPrediction"
+        structure:
+          $ref: "#/components/schemas/ReliabilityStructure"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          description: "Always local, because the samples are this node's own."
+          $ref: "#/components/schemas/Consistency"
+    ReliabilityBlocks:
+      type: object
+      required: [meanIntervalMilliseconds, p99IntervalMilliseconds, final, fast, viewsEntered, viewsSkipped]
+      properties:
+        meanIntervalMilliseconds:
+          type: [number, "null"]
+        p99IntervalMilliseconds:
+          type: [number, "null"]
+        final:
+          description: "Counted since the node started, like the following fields."
+          type: integer
+        fast:
+          type: integer
+        viewsEntered:
+          type: integer
+        viewsSkipped:
+          type: integer
+    ReliabilityDeadline:
+      type: object
+      required: [milliseconds, samples, final, proven]
+      properties:
+        milliseconds:
+          type: integer
+        samples:
+          description: "Transactions that are old enough to be judged; the same for every deadline."
+          type: integer
+        final:
+          $ref: "#/components/schemas/ReliabilityShare"
+        proven:
+          $ref: "#/components/schemas/ReliabilityShare"
+    ReliabilityPrediction:
+      description: "DSR(T) as predicted from link measurements (DSR-3)."
+      type: object
+      required: [scenario, down, pathsMilliseconds, p50Milliseconds, p90Milliseconds, deadlines]
+      properties:
+        scenario:
+          description: "now, oneDown (one more validator down than now) or faultyDown (f validators down)."
+          type: string
+        down:
+          description: "The validators that are down in this scenario, chosen for the worst case."
+          type: array
+          items:
+            type: string
+        pathsMilliseconds:
+          description: "The mean part of the finality latency spent on network paths; null if nothing would become final."
+          type: [number, "null"]
+        p50Milliseconds:
+          description: "The predicted median latency; null if it is infinite."
+          type: [number, "null"]
+        p90Milliseconds:
+          type: [number, "null"]
+        deadlines:
+          type: array
+          items:
+            $ref: "#/components/schemas/PredictedShare"
+    ReliabilityShare:
+      description: "A share from 0 to 1 with its 95 % Wilson confidence interval; null without samples."
+      type: object
+      required: [within, share, low, high]
+      properties:
+        within:
+          type: integer
+        share:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        low:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        high:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    ReliabilityStructure:
+      type: object
+      required: [validators, hosts, faulty, quorum, fastQuorum, reached, spare, toStop, toBreak, operators, networks, countries, versions, concentration]
+      properties:
+        validators:
+          type: integer
+        hosts:
+          description: "Number of distinct host names or addresses in the genesis."
+          type: integer
+        faulty:
+          type: integer
+        quorum:
+          type: integer
+        fastQuorum:
+          type: integer
+        reached:
+          description: "Reached from here, this node among them where it is a validator."
+          type: integer
+        spare:
+          description: "How many of the reachable validators can still be lost."
+          type: integer
+        toStop:
+          description: "Without them nothing becomes final."
+          $ref: "#/components/schemas/Fewest"
+        toBreak:
+          description: "If they are dishonest, no safety is claimed."
+          $ref: "#/components/schemas/Fewest"
+        operators:
+          description: "Validators grouped by the operator declared in the genesis or a validator change, largest group first. networks, countries and versions are grouped likewise."
+          type: array
+          items:
+            $ref: "#/components/schemas/ValidatorGroup"
+        networks:
+          type: array
+          items:
+            $ref: "#/components/schemas/ValidatorGroup"
+        countries:
+          type: array
+          items:
+            $ref: "#/components/schemas/ValidatorGroup"
+        versions:
+          type: array
+          items:
+            $ref: "#/components/schemas/ValidatorGroup"
+        concentration:
+          type: array
+          items:
+            $ref: "#/components/schemas/Concentration"
+    ReliabilityTimeline:
+      description: "The last 24 hours in equal intervals, whichever window was asked for."
+      type: object
+      required: [milliseconds, intervalSeconds, intervals]
+      properties:
+        milliseconds:
+          description: "The deadline that `within` counts."
+          type: integer
+        intervalSeconds:
+          type: integer
+        intervals:
+          description: "Oldest first; the last one is still open."
+          type: array
+          items:
+            $ref: "#/components/schemas/TimelineInterval"
+    ReliabilityWindow:
+      description: "The samples that the figures come from."
+      type: object
+      required: [samples, clients, own, seconds, unfinished, refused, confidence]
+      properties:
+        samples:
+          description: "Transactions that the node accepted: of clients, and its own observation of each round."
+          type: integer
+        clients:
+          type: integer
+        own:
+          description: "The validator's own price observations, one per round."
+          type: integer
+        seconds:
+          description: "From the oldest of them until now."
+          type: number
+        unfinished:
+          description: "Of them, those that are not final yet or never will be."
+          type: integer
+        refused:
+          description: "Transactions rejected since the node started. They are not samples."
+          type: integer
+        confidence:
+          description: "Of the bounds `low` and `high`."
+          $ref: "#/components/schemas/Decimal"
+    RemainingOrders:
+      description: "KEY-2: what a revoked key still has open on the account."
+      type: object
+      required: [orders, triggers, unattributed]
+      properties:
+        orders:
+          description: "With the sides of quotes."
+          type: integer
+        triggers:
+          type: integer
+        unattributed:
+          description: "Orders and triggers from before protocol version 4, which any key may have placed."
+          type: integer
+    RiskLevel:
+      type: object
+      required: [level, amount, buffer]
+      properties:
+        level:
+          $ref: "#/components/schemas/AccountRiskLevelName"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        buffer:
+          description: "Equity less `amount`. It is negative if the account is below the level."
+          $ref: "#/components/schemas/Decimal"
+    RiskLimit:
+      description: "The nearest moves that take equity below a level. A side is null if no move from -99 % to +900 % does so. Both are null if equity is below the level already."
+      type: object
+      required: [level, fall, rise]
+      properties:
+        level:
+          $ref: "#/components/schemas/AccountRiskLevelName"
+        fall:
+          oneOf:
+            - $ref: "#/components/schemas/RiskMove"
+            - type: "null"
+        rise:
+          oneOf:
+            - $ref: "#/components/schemas/RiskMove"
+            - type: "null"
+    RiskMove:
+      description: "A price of the index, and its distance from the present one as a fraction: \"-0.06\" is a fall of 6 %."
+      type: object
+      required: [price, change]
+      properties:
+        price:
+          $ref: "#/components/schemas/Decimal"
+        change:
+          description: "The distance from the present index, as a fraction of it."
+          $ref: "#/components/schemas/Decimal"
+    RiskOutlook:
+      description: "What a move of this underlying alone would do. It takes long to compute, so it can be some seconds old."
+      type: object
+      required: [scenario, limits, today, expiry, atExpiry, height, isOutdated]
+      properties:
+        scenario:
+          description: "Null if no scenario loses, and for a fully collateralised account."
+          oneOf:
+            - $ref: "#/components/schemas/RiskScenario"
+            - type: "null"
+        limits:
+          description: "In the order of `levels`. An outdated outlook leaves out a level that equity was below then, and has regained since."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskLimit"
+        today:
+          description: "The account's value against the index, ascending by price like `atExpiry`."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskPoint"
+        expiry:
+          description: "The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if there are only orders."
+          type: [string, "null"]
+        atExpiry:
+          description: "The value at that expiry, if the index goes to each price and stays there."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskPoint"
+        height:
+          description: "The state that it was computed from."
+          type: integer
+        isOutdated:
+          description: "True if the account or the prices have changed since, and the node is still computing the next outlook."
+          type: boolean
+    RiskPoint:
+      description: "The account's cash and marked positions at one price of the index."
+      type: object
+      required: [price, value]
+      properties:
+        price:
+          $ref: "#/components/schemas/Decimal"
+        value:
+          $ref: "#/components/schemas/Decimal"
+    RiskPosition:
+      type: object
+      required: [instrument, quantity, averagePrice, markPrice, unrealised, greeks]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          description: "Negative if it is short."
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          description: "Null, like `unrealised`, before the instrument's first price."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        unrealised:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        greeks:
+          description: "Null without a price, and after the expiry."
+          oneOf:
+            - $ref: "#/components/schemas/PositionGreeks"
+            - type: "null"
+    RiskProfit:
+      description: "The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index."
+      type: object
+      required: [realised, fees, liquidation, net, since]
+      properties:
+        realised:
+          $ref: "#/components/schemas/Decimal"
+        fees:
+          $ref: "#/components/schemas/Decimal"
+        liquidation:
+          $ref: "#/components/schemas/Decimal"
+        net:
+          description: "Realised and unrealised P&L and `liquidation`, less `fees`."
+          $ref: "#/components/schemas/Decimal"
+        since:
+          description: "The time from which the totals count, or null if that is the genesis."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+    RiskScenario:
+      description: "The outcome that sets the initial margin, with the worst of the open orders filled."
+      type: object
+      required: [kind, description, loss]
+      properties:
+        kind:
+          type: string
+          enum: [move, tail, skew, termStructure, dayPasses, basis, smileShapes, between, premiums]
+        description:
+          description: "A clause in lower case, such as \"BTC rises by 18% and volatility rises\". The wording may change."
+          type: string
+        loss:
+          description: "The loss as it counts in the margin."
+          $ref: "#/components/schemas/Decimal"
+    RiskTerms:
+      description: "Portfolio margin parameters, in parts per million. A genesis file may leave out any of them."
+      type: object
+      properties:
+        priceRangePpm:
+          description: "Minimum price range of the scenarios."
+          type: integer
+        priceRangeMostPpm:
+          description: "Maximum price range, reached after large index moves (Z4). The range is constant unless this exceeds `priceRangePpm`."
+          type: integer
+        shortOptionPpm:
+          description: "Charge per short option contract, as a fraction of the index."
+          type: integer
+        deltaPpm:
+          description: "Charge on net delta, as a fraction of the index."
+          type: integer
+        maintenancePpm:
+          description: "Fraction of the worst scenario loss in the maintenance margin."
+          type: integer
+        maintenanceShortOptionPpm:
+          description: "Fraction of the short-option charge in the maintenance margin."
+          type: integer
+        basisPpm:
+          description: "Weight of each expiry's own loss (basis risk)."
+          type: integer
+        vegaPpm:
+          description: "Fraction of the vega offset between expiries that is charged."
+          type: integer
+        skewPpm:
+          description: "Skew shock to the volatility two standard deviations from the forward."
+          type: integer
+        termPpm:
+          description: "Fraction of the volatility shock used in the term structure scenarios."
+          type: integer
+        haircutPpm:
+          description: "Haircut on a long option's value."
+          type: integer
+        surfaceMovePpm:
+          description: "Maximum move of a fitted surface per round, in annual volatility (SURF-4). 0 disables SVI fitting."
+          type: integer
+    RiskUnderlying:
+      description: "An underlying in which the account has positions or orders."
+      type: object
+      required: [symbol, index, isPriceStale, greeks, outlook]
+      properties:
+        symbol:
+          type: string
+        index:
+          description: "Null before its first price."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        isPriceStale:
+          description: "Whether a price that values the positions is missing, in doubt or more than 3 s old."
+          type: boolean
+        greeks:
+          description: "The sums over its positions, or null if it has none with a price."
+          oneOf:
+            - $ref: "#/components/schemas/GreeksTotal"
+            - type: "null"
+        outlook:
+          description: "Null without an index, and while the node computes the first one."
+          oneOf:
+            - $ref: "#/components/schemas/RiskOutlook"
+            - type: "null"
+    SafeToStop:
+      description: "Whether the other validators keep blocks, proofs and prices going without this node. It is safe if there is no obstacle."
+      type: object
+      required: [safe, reason, obstacles, warnings]
+      properties:
+        safe:
+          type: boolean
+        reason:
+          description: "The first obstacle, or why it is safe."
+          type: string
+        obstacles:
+          $ref: "#/components/schemas/SafetyConcerns"
+        warnings:
+          $ref: "#/components/schemas/SafetyConcerns"
+    SafetyConcern:
+      description: "One thing that speaks against a step."
+      type: object
+      required: [kind, reason]
+      properties:
+        kind:
+          description: "blocks, proofs, prices, gateways, services or standing. A later release may add words."
+          type: string
+        reason:
+          description: "For people, without a capital or a full stop. The wording may change."
+          type: string
+    SafetyConcerns:
+      type: array
+      items:
+        $ref: "#/components/schemas/SafetyConcern"
+    SafetyVerdict:
+      description: "What a step would cost the network. It is safe if there is no obstacle, whatever the warnings say."
+      type: object
+      required: [obstacles, warnings]
+      properties:
+        obstacles:
+          $ref: "#/components/schemas/SafetyConcerns"
+        warnings:
+          $ref: "#/components/schemas/SafetyConcerns"
+    SealEvent:
+      description: "sealQueued and sealResolved have transaction, account and fee, and sealResolved also refund and state. sealClosed, sealOpened and sealAbandoned have envelopes and `closedHeight`, and sealClosed also key."
+      type: object
+      required: [height]
+      properties:
+        height:
+          type: integer
+        transaction:
+          description: "Of sealQueued and sealResolved."
+          $ref: "#/components/schemas/Hash"
+        account:
+          $ref: "#/components/schemas/Hash"
+        fee:
+          description: "USD held at sealQueued, and finally paid at sealResolved."
+          $ref: "#/components/schemas/Decimal"
+        refund:
+          description: "Of sealResolved."
+          $ref: "#/components/schemas/Decimal"
+        state:
+          description: "One of opened, dropped, abandoned or refused."
+          type: string
+        envelopes:
+          description: "Of sealClosed, sealOpened and sealAbandoned."
+          type: integer
+        closedHeight:
+          type: integer
+        key:
+          description: "Of sealClosed."
+          $ref: "#/components/schemas/Hash"
+    SealedReceipt:
+      description: "Only for an envelope that was admitted to the queue, or refused as badSeal."
+      type: object
+      required: [state, queuedHeight, closedHeight, openedHeight, fee]
+      properties:
+        state:
+          description: "One of queued, opened, dropped, abandoned or refused."
+          $ref: "#/components/schemas/SealedReceiptState"
+        queuedHeight:
+          type: [integer, "null"]
+        closedHeight:
+          description: "Set once the envelope is in a batch. With the state queued, that batch is locked."
+          type: [integer, "null"]
+        openedHeight:
+          type: [integer, "null"]
+        fee:
+          description: "USD that is held or was paid; 0 after a refund."
+          $ref: "#/components/schemas/Decimal"
+    SealedReceiptState:
+      description: "`queued`: Unread, in the queue or, with a `closedHeight`, in the locked batch. `dropped`: Removed from the queue unread. `abandoned`: Its batch could not be opened and is void. Validators may have read it. `refused`: Its size or proof was invalid, so it never joined the queue."
+      type: string
+      enum: [queued, opened, dropped, abandoned, refused]
+    Sealing:
+      description: "The key that orders are sealed to, and the terms and state of sealing."
+      type: object
+      required: [enabled, key, reason, generation, committee, threshold, holders, fee, windowMilliseconds, queued, locked, height, stateRoot, consistency]
+      properties:
+        enabled:
+          description: "The parameter `sealing`. Orders can be sealed only while there is a `key` as well."
+          type: boolean
+        key:
+          description: "The key to seal to."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        reason:
+          description: "Why there is no key: notActive (protocol version 1), disabled, generating, or noGroupKey (the genesis turns key generation off)."
+          oneOf:
+            - $ref: "#/components/schemas/SealingReason"
+            - type: "null"
+        generation:
+          description: "The key's number, which rises with every renewal."
+          type: [integer, "null"]
+        committee:
+          description: "The number of the present committee."
+          type: integer
+        threshold:
+          description: "Validators that together can open an envelope."
+          type: [integer, "null"]
+        holders:
+          description: "Validators that were dealt a share and have not reported its loss."
+          type: [integer, "null"]
+        fee:
+          description: "USD for each 256 bytes of an envelope's body."
+          $ref: "#/components/schemas/Decimal"
+        windowMilliseconds:
+          description: "Minimum time between two batches."
+          type: integer
+        queued:
+          description: "Envelopes that wait for the next batch."
+          type: integer
+        locked:
+          description: "Whether a batch is closed and not opened yet. Nothing else executes meanwhile."
+          type: boolean
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
         proof:
           $ref: "#/components/schemas/Proof"
+    SealingReason:
+      description: "Why there is no key. `notActive`: The chain runs version 1. `disabled`: The parameter `sealing` is 0. `generating`: The validators have not finished a key, or are replacing one whose shares were lost. `noGroupKey`: The genesis turns key generation off, so there will never be a key."
+      type: string
+      enum: [notActive, disabled, generating, noGroupKey]
+    SealingStatus:
+      description: "The state of sealed orders, as this node sees it."
+      type: object
+      required: [enabled, key, ownShare, queued, locked, lockedMilliseconds, held, batchesOpened, batchesAbandoned]
+      properties:
+        enabled:
+          type: boolean
+        key:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        ownShare:
+          description: "held or missing; null without a key, and on an observer."
+          type: [string, "null"]
+        queued:
+          type: integer
+        locked:
+          type: boolean
+        lockedMilliseconds:
+          description: "Time since the locked batch closed."
+          type: [integer, "null"]
+        held:
+          description: "Transactions that wait for the locked batch."
+          type: integer
+        batchesOpened:
+          description: "Since this node started."
+          type: integer
+        batchesAbandoned:
+          description: "Since this node started."
+          type: integer
+    Seat:
+      description: "What is public about a seat, without its commitments."
+      type: object
+      required: [number, state, client, sequence, deposited, withdrawn, noticeGiven, owed]
+      properties:
+        number:
+          type: integer
+        state:
+          description: "Either active or opened."
+          type: string
+        client:
+          $ref: "#/components/schemas/Hash"
+        sequence:
+          description: "Of the last committed state; 0 before the first."
+          type: integer
+        deposited:
+          description: "Both are cumulative."
+          $ref: "#/components/schemas/Decimal"
+        withdrawn:
+          description: "Cumulative."
+          $ref: "#/components/schemas/Decimal"
+        noticeGiven:
+          type: boolean
+        owed:
+          description: "Null while the seat is active."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    SeatCommitments:
+      description: "Compressed ristretto255 points. The lists are in the order of the book's series."
+      type: object
+      required: [cash, long, short]
+      properties:
+        cash:
+          $ref: "#/components/schemas/Hash"
+        long:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        short:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
     SeatRead:
       type: object
       required: [book, seat, commitments, height, stateRoot, consistency]
@@ -8294,9 +7035,363 @@ components:
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
-          type: string
+          $ref: "#/components/schemas/Consistency"
         proof:
           $ref: "#/components/schemas/Proof"
+    Settlement:
+      type: object
+      required: [expiry, price, positions, height, time]
+      properties:
+        expiry:
+          $ref: "#/components/schemas/Time"
+        price:
+          description: "Of the underlying."
+          $ref: "#/components/schemas/Decimal"
+        positions:
+          description: "How many positions were paid out."
+          type: integer
+        height:
+          type: integer
+        time:
+          description: "The time of that block."
+          $ref: "#/components/schemas/Time"
+    SettlementEvent:
+      type: object
+      required: [underlying, expiry, price, positions, paid, height]
+      properties:
+        underlying:
+          type: string
+        expiry:
+          $ref: "#/components/schemas/Time"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        positions:
+          type: integer
+        paid:
+          description: "The total paid to the accounts that gained."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+    Settlements:
+      description: "It includes every block up to height, and may include later ones."
+      type: object
+      required: [underlying, settlements, next, coverage, height, stateRoot, consistency]
+      properties:
+        underlying:
+          type: string
+        settlements:
+          type: array
+          items:
+            $ref: "#/components/schemas/Settlement"
+        next:
+          description: "The cursor of the next, older page; null on the last."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Shard:
+      type: object
+      required: [shard, terms, flows, allowanceLeft, messageFee, challenges, bonds, checkpoints, closingMarks, payoutVotes, payouts, height, stateRoot, consistency]
+      properties:
+        shard:
+          $ref: "#/components/schemas/ShardSummary"
+        terms:
+          $ref: "#/components/schemas/ShardTerms"
+        flows:
+          $ref: "#/components/schemas/ShardFlows"
+        allowanceLeft:
+          $ref: "#/components/schemas/Decimal"
+        messageFee:
+          description: "Of a deposit or forced action sent now."
+          $ref: "#/components/schemas/Decimal"
+        challenges:
+          description: "Since the shard was admitted."
+          type: integer
+        bonds:
+          description: "Those that are neither released nor lost."
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardBond"
+        checkpoints:
+          description: "The last accepted ones and all later ones, ascending."
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardCheckpoint"
+        closingMarks:
+          description: "Null until the shard has closed and its checkpoints are decided."
+          type: [array, "null"]
+          items:
+            $ref: "#/components/schemas/ShardMark"
+        payoutVotes:
+          type: integer
+        payouts:
+          description: "The total includes what was paid before the closure."
+          oneOf:
+            - $ref: "#/components/schemas/ShardPayouts"
+            - type: "null"
+        paid:
+          description: "With owner: all that the vault has paid that owner."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    ShardBond:
+      type: object
+      required: [key, account, amount]
+      properties:
+        key:
+          $ref: "#/components/schemas/Hash"
+        account:
+          $ref: "#/components/schemas/Hash"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+    ShardCheckpoint:
+      description: "The fields from hash to `messagesExecuted` are null until a quorum has signed. The height and time are the shard's."
+      type: object
+      required: [number, state, hash, height, time, stateRoot, messagesExecuted, signers, attestations, challenger, validVerdicts, invalidVerdicts, millisecondsLeft]
+      properties:
+        number:
+          type: integer
+        state:
+          type: string
+          enum: [signing, signed, posted, challenged, accepted, void]
+        hash:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        height:
+          type: [integer, "null"]
+        time:
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        stateRoot:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        messagesExecuted:
+          type: [integer, "null"]
+        signers:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        attestations:
+          type: integer
+        challenger:
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        validVerdicts:
+          type: integer
+        invalidVerdicts:
+          type: integer
+        millisecondsLeft:
+          description: "Running time left of the challenge period or the verdict period."
+          type: [integer, "null"]
+    ShardFlows:
+      description: "All cash that has entered and left the vault."
+      type: object
+      required: [deposited, slashed, paid, surplus]
+      properties:
+        deposited:
+          $ref: "#/components/schemas/Decimal"
+        slashed:
+          $ref: "#/components/schemas/Decimal"
+        paid:
+          $ref: "#/components/schemas/Decimal"
+        surplus:
+          description: "To the anchor's insurance fund."
+          $ref: "#/components/schemas/Decimal"
+    ShardMark:
+      type: object
+      required: [instrument, price]
+      properties:
+        instrument:
+          type: string
+        price:
+          $ref: "#/components/schemas/Decimal"
+    ShardPayouts:
+      type: object
+      required: [root, total]
+      properties:
+        root:
+          $ref: "#/components/schemas/Hash"
+        total:
+          description: "Of all entitlements, including what was paid before the closure."
+          $ref: "#/components/schemas/Decimal"
+    ShardSummary:
+      description: "What the status and the list of shards say about one shard."
+      type: object
+      required: [id, name, state, closure, vault, signed, posted, accepted, disputes, messagesSent, messagesExecuted, haltsInMilliseconds, nearHalt]
+      properties:
+        id:
+          description: "The shard's chain ID."
+          $ref: "#/components/schemas/Hash"
+        name:
+          type: string
+        state:
+          type: string
+          enum: [bonding, open, closed, valuing, finished]
+        closure:
+          oneOf:
+            - type: string
+              enum: [invalid, undecided, halted, congested, anchorResumed, unbonded]
+            - type: "null"
+        vault:
+          description: "Its balance."
+          $ref: "#/components/schemas/Decimal"
+        signed:
+          description: "The number of the newest signed checkpoint; posted and accepted likewise."
+          type: integer
+        posted:
+          type: integer
+        accepted:
+          type: integer
+        disputes:
+          description: "Challenged checkpoints that are not decided."
+          type: array
+          items:
+            type: integer
+        messagesSent:
+          type: integer
+        messagesExecuted:
+          description: "By the last accepted checkpoint."
+          type: integer
+        haltsInMilliseconds:
+          description: "Running time left to answer a notice; null without one."
+          type: [integer, "null"]
+        nearHalt:
+          description: "Less than half of the halt period is left."
+          type: boolean
+    ShardTerms:
+      type: object
+      required: [hash, genesisRoot, committee, bond, stake, dailyAllowance, segmentMilliseconds, challengeMilliseconds, tickMilliseconds, haltMilliseconds, verdictMilliseconds]
+      properties:
+        hash:
+          description: "What an approval names."
+          $ref: "#/components/schemas/Hash"
+        genesisRoot:
+          $ref: "#/components/schemas/Hash"
+        committee:
+          description: "The keys of the shard's first validators."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+        bond:
+          $ref: "#/components/schemas/Decimal"
+        stake:
+          $ref: "#/components/schemas/Decimal"
+        dailyAllowance:
+          $ref: "#/components/schemas/Decimal"
+        segmentMilliseconds:
+          type: integer
+        challengeMilliseconds:
+          type: integer
+        tickMilliseconds:
+          type: integer
+        haltMilliseconds:
+          type: integer
+        verdictMilliseconds:
+          type: integer
+    Shards:
+      type: object
+      required: [shards, proposals, home, height, stateRoot, consistency]
+      properties:
+        shards:
+          description: "The newest 64, in order of admission."
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardSummary"
+        proposals:
+          description: "A registration that a quorum has yet to approve."
+          type: array
+          items:
+            $ref: "#/components/schemas/ShardsProposal"
+        home:
+          description: "Null unless this network is a shard."
+          oneOf:
+            - $ref: "#/components/schemas/HomeLink"
+            - type: "null"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    ShardsProposal:
+      description: "A registration that a quorum has yet to approve."
+      type: object
+      required: [id, name, terms, proposer, approvals]
+      properties:
+        id:
+          $ref: "#/components/schemas/Hash"
+        name:
+          type: string
+        terms:
+          $ref: "#/components/schemas/ShardTerms"
+        proposer:
+          $ref: "#/components/schemas/Hash"
+        approvals:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
+    Shares:
+      description: "Shares of the group key, as this node currently sees them."
+      type: object
+      required: [own, holders, threshold, noSpare, certificateAgeSeconds, certificatesStale]
+      properties:
+        own:
+          description: "held or missing; null for a node that needs no share."
+          type: [string, "null"]
+        holders:
+          description: "Validators known to hold a share, this one included; null on an observer or a node that is behind."
+          type: [integer, "null"]
+        threshold:
+          description: "Number of shares needed for a signature."
+          type: [integer, "null"]
+        noSpare:
+          description: "Losing one more holder would stop certificates, or they have already stopped."
+          type: boolean
+        certificateAgeSeconds:
+          description: "Time since this node received its newest certificate, or since it started; null without a group key."
+          type: [integer, "null"]
+        certificatesStale:
+          description: "Blocks have become final for 10 s without a certificate."
+          type: boolean
+    Sheet:
+      description: "ZK-5: the prices and deposits against which a batch is proven."
+      type: object
+      required: [number, time, term, forward, priceRange, series, deposits]
+      properties:
+        number:
+          type: integer
+        time:
+          description: "Block time."
+          $ref: "#/components/schemas/Time"
+        term:
+          type: integer
+        forward:
+          $ref: "#/components/schemas/Decimal"
+        priceRange:
+          description: "The largest move of the forward in the scenarios."
+          $ref: "#/components/schemas/Decimal"
+        series:
+          type: array
+          items:
+            $ref: "#/components/schemas/SheetSeries"
+        deposits:
+          description: "Of the active seats, by ascending number."
+          type: array
+          items:
+            $ref: "#/components/schemas/Decimal"
     SheetRead:
       type: object
       required: [book, sheet, height, stateRoot, consistency]
@@ -8310,59 +7405,1258 @@ components:
         stateRoot:
           $ref: "#/components/schemas/Hash"
         consistency:
-          type: string
+          $ref: "#/components/schemas/Consistency"
         proof:
           $ref: "#/components/schemas/Proof"
-    PrivateBookEvent:
+    SheetSeries:
+      description: "All amounts are for one lot of 0.001 contracts."
       type: object
-      description: "An event of a private book (spec/operations/http.md). The cash and positions that it moves have events of their own."
-      required: [height, kind, book, seat, number, account, amount, reason]
+      required: [instrument, values, longCharge, shortCharge]
       properties:
-        kind:
+        instrument:
+          type: string
+        values:
+          description: "In each of the forty scenarios."
+          type: array
+          items:
+            $ref: "#/components/schemas/Decimal"
+        longCharge:
+          $ref: "#/components/schemas/Decimal"
+        shortCharge:
+          $ref: "#/components/schemas/Decimal"
+    Shortfall:
+      type: object
+      required: [account, equity, initial, maintenance, newInitial, newMaintenance]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        initial:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        newInitial:
+          $ref: "#/components/schemas/Decimal"
+        newMaintenance:
+          $ref: "#/components/schemas/Decimal"
+    Side:
+      type: string
+      enum: [buy, sell]
+    StandbyValidator:
+      description: "A node that may take a validator's seat (rules H7 to H10)."
+      type: object
+      required: [name, publicKey, address, state, nominations, restEpochs, removals, failures, leavesSeat, operatorName, network, country]
+      properties:
+        name:
+          type: string
+        publicKey:
+          $ref: "#/components/schemas/Hash"
+        address:
+          type: string
+        state:
+          type: string
+          enum: [nominated, standby, resting, ready]
+        nominations:
+          type: integer
+        restEpochs:
+          description: "Epochs of cooldown before it can declare itself ready."
+          type: integer
+        removals:
+          description: "Number of times it was demoted to standby."
+          type: integer
+        failures:
+          description: "Number of resharings with it that failed."
+          type: integer
+        leavesSeat:
+          description: "Whether the seat that it left is vacant."
+          type: boolean
+        operatorKey:
+          description: "The key that votes in place of the identity key; absent if there is none."
+          type: string
+        attestationKey:
+          description: "The key that will attest deposits and payments for it; absent if there is none (ATTEST-1)."
+          type: string
+        operatorName:
+          description: "Declared by the operator, like the next two fields; empty if not declared."
+          type: string
+        network:
+          type: string
+        country:
+          type: string
+        restriction:
+          description: "A sentence that says why healing would give it no seat of another operator; absent if it would (HEAL-2)."
+          type: string
+    Status:
+      type: object
+      required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, build, protocolVersion, newestProtocolVersion, upgrade, sealing, fallback, underlyings, marketWarnings, warnings, consistency]
+      properties:
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        name:
+          type: string
+        network:
+          description: "A test network may run its own market clock."
           type: string
         height:
+          description: "Height of the last final, executed block."
           type: integer
+        view:
+          type: integer
+        epoch:
+          description: "The epoch of the key shares that sign. /v1/validators uses this key for the committee's number."
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        groupKey:
+          description: "Null until the first group key exists."
+          type: [string, "null"]
+        groupKeyGeneration:
+          description: "Number of times the group key has been replaced."
+          type: integer
+        role:
+          description: "Either validator or observer."
+          type: string
+        index:
+          description: "This validator's index; null for an observer."
+          type: [integer, "null"]
+        standby:
+          description: "Null for a validator, and for an observer that is not to become one."
+          oneOf:
+            - $ref: "#/components/schemas/OwnStandby"
+            - type: "null"
+        syncing:
+          type: boolean
+        sync:
+          description: "The network's height and this node's progress while it is `syncing`; otherwise null."
+          oneOf:
+            - $ref: "#/components/schemas/Sync"
+            - type: "null"
+        peers:
+          description: "Number of connected validators."
+          type: integer
+        observers:
+          description: "Number of observers connected to this node."
+          type: integer
+        validators:
+          type: integer
+        quorum:
+          type: integer
+        finality:
+          $ref: "#/components/schemas/Finality"
+        certifiedHeight:
+          description: "The highest block whose state a quorum has signed."
+          type: integer
+        storedHeight:
+          description: "The height up to which the ledger on disk is complete. It trails `height` by about 200 ms on a validator, whose journal has the later blocks, and by up to a second on an observer."
+          type: integer
+        totals:
+          $ref: "#/components/schemas/Totals"
+        marketTime:
+          $ref: "#/components/schemas/Time"
+        clockRate:
+          description: "Market clock seconds per real second."
+          type: integer
+        uptimeSeconds:
+          type: integer
+        version:
+          type: string
+        build:
+          description: "A quick build is not optimised, and is meant for demonstrations and tests."
+          type: string
+          enum: [quick, release]
+        protocolVersion:
+          description: "The protocol version in force (rules V10 to V14)."
+          type: integer
+        newestProtocolVersion:
+          description: "The newest protocol version that this node supports."
+          type: integer
+        upgrade:
+          description: "The approved upgrade and its activation height; null if there is none."
+          oneOf:
+            - $ref: "#/components/schemas/Upgrade"
+            - type: "null"
+        marginNoticeEnd:
+          description: "Only while a margin notice runs: the real time from which the new maintenance margin applies. From protocol version 4, an outage moves it later."
+          $ref: "#/components/schemas/Time"
+        notices:
+          description: "Changes of the market whose notice is running (GOV-2). Absent while there are none."
+          type: array
+          items:
+            $ref: "#/components/schemas/MarketChange"
+        shares:
+          description: "Absent on the trading listener, like `safeToStop`, `healing` and `ledger`."
+          $ref: "#/components/schemas/Shares"
+        safeToStop:
+          $ref: "#/components/schemas/SafeToStop"
+        healing:
+          description: "Absent where no rule replaces a validator, and while the node catches up."
+          $ref: "#/components/schemas/Healing"
+        ledger:
+          description: "Absent on the trading listener, and if the ledger cannot be read."
+          $ref: "#/components/schemas/LedgerForecast"
+        sealing:
+          $ref: "#/components/schemas/SealingStatus"
+        fallback:
+          $ref: "#/components/schemas/Fallback"
+        interchain:
+          description: "Absent unless the network has links or shards, or is a shard."
+          $ref: "#/components/schemas/InterchainStatus"
+        underlyings:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnderlyingStatus"
+        marketWarnings:
+          description: "Why underlyings cannot be traded, the worst first. `warnings` is about the node, and does not repeat these. The wording may change."
+          type: array
+          items:
+            type: string
+        allowanceWarnings:
+          description: "About gap allowances that permit no leverage, or are full. Absent while there are none. The wording may change."
+          type: array
+          items:
+            type: string
+        priceWarnings:
+          description: "About surfaces that are carried or overdue, and about prices for which this validator has at most one source. Absent while there are none. The wording may change."
+          type: array
+          items:
+            type: string
+        warnings:
+          type: array
+          items:
+            type: string
+        consistency:
+          description: "Always \"local\": a node says this of itself."
+          $ref: "#/components/schemas/Consistency"
+    StopWarning:
+      type: object
+      required: [instrument, kind, onceFilled, orders, message]
+      properties:
+        instrument:
+          type: string
+        kind:
+          description: "remains: the position is closed, and the orders go on waiting. applies: the position is new, and the orders are older."
+          $ref: "#/components/schemas/StopWarningKind"
+        onceFilled:
+          description: "True if that happens only once the transaction's resting order has filled."
+          type: boolean
+        orders:
+          description: "The IDs of the stop and take-profit orders, ascending."
+          type: array
+          items:
+            $ref: "#/components/schemas/Integer"
+        message:
+          description: "The same for people, with the way to cancel them."
+          type: string
+    StopWarningKind:
+      description: "`remains`: The position is closed or reversed, and the orders go on waiting. `applies`: The position is new, and orders from before it would close it."
+      type: string
+      enum: [remains, applies]
+    StressDraw:
+      type: object
+      required: [layer, used]
+      properties:
+        layer:
+          type: string
+        available:
+          type: string
+        used:
+          type: string
+    StressGap:
+      description: "GAP-1: the debts that a move of a third would leave in one underlying."
+      type: object
+      required: [underlying, fall, rise, exposure, allowance, beyond]
+      properties:
+        underlying:
+          type: string
+        fall:
+          type: string
+        rise:
+          type: string
+        exposure:
+          type: string
+        allowance:
+          type: string
+        beyond:
+          type: boolean
+    StressMove:
+      type: object
+      required: [name, changes]
+      properties:
+        name:
+          type: string
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/SupposedMove"
+    StressOutcome:
+      type: object
+      required: [name, uncovered, accounts, owners, waterfall]
+      properties:
+        name:
+          type: string
+        uncovered:
+          type: string
+        accounts:
+          type: integer
+        reaches:
+          type: string
+        owners:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressOwner"
+        waterfall:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressDraw"
+    StressOwner:
+      type: object
+      required: [owner, uncovered, accounts]
+      properties:
+        owner:
+          type: string
         book:
           type: integer
-        seat:
+        uncovered:
+          type: string
+        accounts:
           type: integer
-        number:
-          description: "Of the sheet, batch or term, or the reason for a closure, depending on the kind."
-          type: integer
-        account:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        amount:
-          $ref: "#/components/schemas/Decimal"
-        reason:
-          description: "A rejection code."
-          type: ["string", "null"]
-    InterchainEvent:
+    StressReport:
       type: object
-      description: "An event of a swap, link or shard (spec/operations/http.md). The cash and positions that it moves have events of their own."
-      required: [height, subject, number, account, amount, detail, reason]
+      required: [height, stateRoot, consistency, accounts, positions, stalePrices, moves, protocolVersion, gaps]
       properties:
         height:
           type: integer
-        subject:
-          description: "The lock's hash, or the ID of the link or shard."
-          $ref: "#/components/schemas/Hash"
+        stateRoot:
+          type: string
+        consistency:
+          type: string
+        accounts:
+          type: integer
+        positions:
+          type: integer
+        stalePrices:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressStalePrice"
+        moves:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressOutcome"
+        protocolVersion:
+          type: integer
+        gaps:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressGap"
+    StressRequest:
+      type: object
+      properties:
+        moves:
+          type: array
+          items:
+            $ref: "#/components/schemas/StressMove"
+        top:
+          type: integer
+    StressStalePrice:
+      type: object
+      required: [underlying]
+      properties:
+        underlying:
+          type: string
+        ageMilliseconds:
+          description: "Nil if a price is missing."
+          type: integer
+    SubAccount:
+      type: object
+      required: [number, account]
+      properties:
         number:
-          description: "Of the packet, message or checkpoint."
           type: integer
         account:
-          oneOf:
-            - $ref: "#/components/schemas/Hash"
-            - type: "null"
-        amount:
+          $ref: "#/components/schemas/Hash"
+    SupposedMove:
+      type: object
+      required: [underlying]
+      properties:
+        underlying:
+          type: string
+        spot:
+          description: "Relative move of the index and forwards, from -0.99 to 9."
           $ref: "#/components/schemas/Decimal"
-        detail:
+        volatility:
+          description: "Added to every volatility, from -5 to 5."
+          $ref: "#/components/schemas/Decimal"
+        days:
+          $ref: "#/components/schemas/Decimal"
+    SupposedOrder:
+      type: object
+      required: [instrument, side, quantity, price]
+      properties:
+        instrument:
+          type: string
+        side:
+          $ref: "#/components/schemas/Side"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        price:
+          $ref: "#/components/schemas/Decimal"
+    SupposedTrade:
+      type: object
+      required: [instrument, quantity]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          description: "Bought, or with a minus sold."
+          $ref: "#/components/schemas/Decimal"
+        price:
+          description: "The mark if omitted."
+          $ref: "#/components/schemas/Decimal"
+    SurfaceObservation:
+      type: object
+      required: [underlying, expiry, forward, volatilities]
+      properties:
+        underlying:
+          type: string
+        expiry:
+          description: "In market time."
+          $ref: "#/components/schemas/Time"
+        forward:
+          $ref: "#/components/schemas/Decimal"
+        volatilities:
+          description: "Annual volatilities at -3, -2, -1.2816, -0.6745, 0, 0.6745, 1.2816, 2 and 3 standard deviations."
+          type: array
+          minItems: 9
+          maxItems: 9
+          items:
+            $ref: "#/components/schemas/Decimal"
+    SurfaceStatus:
+      description: "The network's forwards and volatilities of one underlying. Every node knows them, because they are part of the state."
+      type: object
+      required: [ageSeconds, expiries, carriedExpiries, overdueExpiries, carryLeftSeconds]
+      properties:
+        ageSeconds:
+          description: "The time since a quorum last reported the expiry that has waited longest."
+          type: integer
+        expiries:
+          description: "The open expiries that have a surface."
+          type: integer
+        carriedExpiries:
+          description: "Those whose surface is carried (CARRY-2), whether or not it is overdue."
+          type: integer
+        overdueExpiries:
+          description: "Those that take no new option risk (CARRY-4)."
+          type: integer
+        carryLeftSeconds:
+          description: "For how much longer the oldest carried surface takes new option risk. It is the whole of `surfaceCarrySeconds` while none is carried, and null before protocol version 5."
+          type: [integer, "null"]
+    Survival:
+      description: "The chance that an account survives until it can react. Moves are natural logarithms of the price ratio."
+      type: object
+      required: [account, reactionMilliseconds, hedge, liquidation, reason, markets, latency, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        reactionMilliseconds:
+          type: integer
+        hedge:
+          description: "Equity stays at or above the maintenance margin until a hedge is final."
           oneOf:
-            - $ref: "#/components/schemas/Hash"
+            - $ref: "#/components/schemas/SurvivalFigure"
+            - type: "null"
+        liquidation:
+          description: "Equity stays at or above zero until a liquidation has run all its stages."
+          oneOf:
+            - $ref: "#/components/schemas/SurvivalFigure"
             - type: "null"
         reason:
-          description: "A rejection code."
+          description: "Why a figure is null: stale prices, or a network that does not liquidate."
+          type: [string, "null"]
+        markets:
+          description: "Empty if prices are stale or cannot hurt the account."
+          type: array
+          items:
+            $ref: "#/components/schemas/SurvivalMarket"
+        latency:
+          $ref: "#/components/schemas/SurvivalLatency"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    SurvivalFigure:
+      type: object
+      required: [buffer, moveUp, moveDown, probability, stressed, underlyings]
+      properties:
+        buffer:
+          description: "Equity above the level, in USD; negative if it is below already."
+          $ref: "#/components/schemas/Decimal"
+        moveUp:
+          description: "The nearest log move that exhausts the buffer; null if none does up to +900 %."
           oneOf:
-            - type: string
+            - $ref: "#/components/schemas/Decimal"
             - type: "null"
+        moveDown:
+          description: "The same downwards, not positive; null if none does down to -99 %."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        probability:
+          description: "Of survival, rounded down to twelve places."
+          $ref: "#/components/schemas/Decimal"
+        stressed:
+          description: "The same at three times the volatility, after the worse volatility shock."
+          $ref: "#/components/schemas/Decimal"
+        underlyings:
+          description: "The moves that exhaust each underlying's share of the buffer."
+          type: array
+          items:
+            $ref: "#/components/schemas/SurvivalMoves"
+    SurvivalLatency:
+      type: object
+      required: [source, samples, p50Milliseconds, maxMilliseconds]
+      properties:
+        source:
+          description: "The last day's probes; else the node's latest orders; else one second."
+          type: string
+          enum: [probes, orders, assumed]
+        samples:
+          type: integer
+        p50Milliseconds:
+          type: number
+        maxMilliseconds:
+          type: number
+    SurvivalMarket:
+      type: object
+      required: [underlying, index, volatility, priceAgeMilliseconds]
+      properties:
+        underlying:
+          type: string
+        index:
+          $ref: "#/components/schemas/Decimal"
+        volatility:
+          description: "The larger of implied and realised, annualised."
+          $ref: "#/components/schemas/Decimal"
+        priceAgeMilliseconds:
+          type: integer
+    SurvivalMoves:
+      type: object
+      required: [underlying, moveUp, moveDown, indexUp, indexDown]
+      properties:
+        underlying:
+          type: string
+        moveUp:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        moveDown:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        indexUp:
+          description: "The index after `moveUp`."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        indexDown:
+          description: "The index after `moveDown`."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+    Sync:
+      description: "The progress of a node that is behind."
+      type: object
+      required: [target, blocksPerSecond, secondsLeft, stateHeight, statePercent]
+      properties:
+        target:
+          description: "The network's height, as far as this node knows."
+          type: integer
+        blocksPerSecond:
+          description: "The recent rate; null until there are two samples."
+          type: [number, "null"]
+        secondsLeft:
+          description: "An estimate; null if none is available."
+          type: [integer, "null"]
+        stateHeight:
+          description: "Height of the state being fetched by state sync; null while the node syncs by executing blocks."
+          type: [integer, "null"]
+        statePercent:
+          description: "Percentage of that state received so far."
+          type: [number, "null"]
+    Ticker:
+      description: "It includes every block up to height, and may include later ones."
+      type: object
+      required: [name, from, time, open, high, low, last, change, volume, turnover, trades, bestBid, bestAsk, markPrice, coverage, height, stateRoot, consistency]
+      properties:
+        name:
+          type: string
+        from:
+          description: "The first whole minute of the 24 hours."
+          $ref: "#/components/schemas/Time"
+        time:
+          description: "The time of the latest block."
+          $ref: "#/components/schemas/Time"
+        open:
+          description: "Null without a trade or price in the period, as are high, low and change."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        high:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        low:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        last:
+          description: "The latest price, however old."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        change:
+          description: "last minus open."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        volume:
+          description: "Contracts; 0 for an index."
+          $ref: "#/components/schemas/Decimal"
+        turnover:
+          description: "The sum of price times quantity, in USD."
+          $ref: "#/components/schemas/Decimal"
+        trades:
+          type: integer
+        bestBid:
+          description: "Null unless it is a listed instrument, as are `bestAsk` and `markPrice`."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        bestAsk:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Time:
+      description: "A time in ISO 8601, in UTC."
+      type: string
+      format: "date-time"
+    TimelineInterval:
+      type: object
+      required: [from, samples, within]
+      properties:
+        from:
+          $ref: "#/components/schemas/Time"
+        samples:
+          description: "Zero if there is no data. Downtime has samples, which failed."
+          type: integer
+        within:
+          type: integer
+    Totals:
+      type: object
+      required: [transactions, actions, trades, accounts, openOrders, instruments, marginCalls, fastFinal, slowFinal, viewsSkipped, rollbacks]
+      properties:
+        transactions:
+          type: integer
+        actions:
+          type: integer
+        trades:
+          type: integer
+        accounts:
+          type: integer
+        openOrders:
+          type: integer
+        instruments:
+          type: integer
+        marginCalls:
+          type: integer
+        fastFinal:
+          type: integer
+        slowFinal:
+          type: integer
+        viewsSkipped:
+          type: integer
+        rollbacks:
+          type: integer
+    Trade:
+      type: object
+      required: [sequence, instrument, price, quantity, takerSide, height, time]
+      properties:
+        sequence:
+          type: integer
+        instrument:
+          type: string
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        takerSide:
+          $ref: "#/components/schemas/Side"
+        height:
+          type: integer
+        time:
+          $ref: "#/components/schemas/Time"
+        combo:
+          description: "The combo that it is a leg of; absent otherwise."
+          type: string
+    Trades:
+      type: object
+      required: [trades, next, height, stateRoot, consistency]
+      properties:
+        trades:
+          type: array
+          items:
+            $ref: "#/components/schemas/Trade"
+        next:
+          description: "The cursor of the next, older page; null on the last. A page can be short or empty and still have one."
+          type: [string, "null"]
+        coverage:
+          description: "Only on a page from the history index."
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    TradingTerms:
+      description: "Price bands (B1 to B3), in parts per million of the mark, the index and volatility, and lengths of call auctions (PHASE-4). Each is off if it is 0 or left out."
+      type: object
+      properties:
+        limitOfMarkPpm:
+          description: "How far beyond the mark an order may be priced. The larger of this width and `limitOfIndexPpm` applies."
+          type: integer
+        limitOfIndexPpm:
+          type: integer
+        bandOfMarkPpm:
+          description: "How far from the mark the book may trade. The larger of this width and `bandOfIndexPpm` applies."
+          type: integer
+        bandOfIndexPpm:
+          type: integer
+        limitOfVolatilityPpm:
+          description: "For options, replaces the widths based on the mark and the index."
+          type: integer
+        bandOfVolatilityPpm:
+          description: "For options, replaces the widths based on the mark and the index."
+          type: integer
+        openingAuctionSeconds:
+          type: integer
+        volatilityAuctionSeconds:
+          type: integer
+        outageAuctionSeconds:
+          type: integer
+        firstSharePpm:
+          description: "Only in a genesis file: the share of an incoming order that the oldest order at a price gets. The others share the rest. Time priority alone applies if it is left out."
+          type: integer
+        leastAllocation:
+          description: "Only in a genesis file, in contracts."
+          type: string
+    Trigger:
+      type: object
+      required: [id, instrument, side, price, quantity, timeInForce, reduceOnly, source, when, level, partner, parent, clientId, label]
+      properties:
+        id:
+          description: "The id that its order will have."
+          $ref: "#/components/schemas/Integer"
+        instrument:
+          type: string
+        side:
+          $ref: "#/components/schemas/Side"
+        price:
+          $ref: "#/components/schemas/Decimal"
+        quantity:
+          description: "The quantity that it would place now; 0 until its parent order has a fill."
+          $ref: "#/components/schemas/Decimal"
+        timeInForce:
+          type: string
+        reduceOnly:
+          type: boolean
+        source:
+          description: "Either mark or index."
+          type: string
+        when:
+          description: "Either atOrAbove or atOrBelow."
+          type: string
+        level:
+          $ref: "#/components/schemas/Decimal"
+        market:
+          description: "Present, and true, for a market stop (REDUCE-2). Its price is a limit only if it has no position to close."
+          type: boolean
+        firedAt:
+          description: "Present once a market stop has fired: the time of that, in ISO 8601. It is then still trying to trade its quantity."
+          $ref: "#/components/schemas/Time"
+        partner:
+          description: "The OCO trigger that is cancelled when this one fires."
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        parent:
+          description: "The open order that it is linked to."
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        clientId:
+          oneOf:
+            - $ref: "#/components/schemas/Integer"
+            - type: "null"
+        label:
+          description: "A number that the trader chooses to group orders."
+          type: [integer, "null"]
+    Tuning:
+      type: object
+      required: [mode, warning, model, profile, features, guard, switches, guardTrips, validator]
+      properties:
+        mode:
+          description: "What is in force. A node whose model cannot be used reports heuristic."
+          type: string
+          enum: [heuristic, learned, online]
+        warning:
+          description: "Why the configured model is not in use."
+          type: [string, "null"]
+        model:
+          description: "Null in heuristic mode."
+          oneOf:
+            - $ref: "#/components/schemas/TuningModel"
+            - type: "null"
+        profile:
+          $ref: "#/components/schemas/TuningSettings"
+        features:
+          description: "Measured in both modes. Null on an observer, and during a validator's first second. `transactions` and `bytes` are per second on the whole network, and `localTransactions` per second at this validator. `roundTrip` until a quorum has answered, its interquartile range `roundTripSpread`, `journalSync` and `delay` are in microseconds, and `verification` in nanoseconds per transaction. `reached` is a percentage of `validators`, `volatility` one of the volatility that margins assume (100 to 400), and `nullified` counts views in a thousand."
+          type: [object, "null"]
+          additionalProperties:
+            type: integer
+        guard:
+          description: "Null unless a guard keeps profile 0 in force."
+          oneOf:
+            - $ref: "#/components/schemas/TuningGuard"
+            - type: "null"
+        switches:
+          description: "Changes of the profile since the node started."
+          type: integer
+        guardTrips:
+          description: "Times that a guard overruled the model since then."
+          type: integer
+        validator:
+          description: "False on an observer, which tunes nothing."
+          type: boolean
+    TuningGuard:
+      type: object
+      required: [reason, feature, remainingSeconds]
+      properties:
+        reason:
+          type: string
+          enum: [warmingUp, outOfRange, nullifiedViews]
+        feature:
+          description: "The feature that left its training range."
+          type: [string, "null"]
+        remainingSeconds:
+          type: [integer, "null"]
+    TuningModel:
+      type: object
+      required: [name, source, digest, profiles, depth, fixed]
+      properties:
+        name:
+          type: string
+        source:
+          type: string
+          enum: [shipped, file]
+        digest:
+          description: "BLAKE2b-256 of the model's canonical text."
+          type: string
+        profiles:
+          type: integer
+        depth:
+          type: integer
+        fixed:
+          description: "One profile, without guards."
+          type: boolean
+    TuningSettings:
+      type: object
+      required: [number, timeoutPercent, timeoutMicroseconds, batchDelayMicroseconds, holdsBatches, batchBytes, pauseMicroseconds, expeditesPrices]
+      properties:
+        number:
+          description: "0 is the heuristic."
+          type: integer
+        timeoutPercent:
+          description: "Of the measured delay; null if the timeout is constant."
+          type: [integer, "null"]
+        timeoutMicroseconds:
+          description: "The constant that replaces the measured delay; otherwise null."
+          type: [integer, "null"]
+        batchDelayMicroseconds:
+          description: "Null if it follows the lane's ordering latency."
+          type: [integer, "null"]
+        holdsBatches:
+          description: "Whether a batch always waits out its delay."
+          type: boolean
+        batchBytes:
+          type: integer
+        pauseMicroseconds:
+          description: "The minimum block interval in force: the larger of the profile's pause and `consensus.minimum_block_interval`."
+          type: integer
+        expeditesPrices:
+          type: boolean
+    UnderlyingStatus:
+      description: "Whether an underlying can be traded now. Its prices age here even while no block comes."
+      type: object
+      required: [name, condition, priceAgeSeconds, fedValidators, warning, measures]
+      properties:
+        name:
+          type: string
+        condition:
+          description: "It is `unknown` on a node with old prices that is starting or catching up."
+          $ref: "#/components/schemas/UnderlyingStatusCondition"
+        priceAgeSeconds:
+          description: "Age of the index, or of the oldest unusable expiry's prices while the index is usable. Null without a price."
+          type: [integer, "null"]
+        fedValidators:
+          description: "Validators that published that price in the last three rounds. Null on a shard."
+          type: [integer, "null"]
+        warning:
+          description: "One sentence for people, with the likely cause. Null while the underlying is open."
+          type: [string, "null"]
+        measures:
+          description: "Those in force."
+          type: array
+          items:
+            $ref: "#/components/schemas/Measure"
+        surface:
+          description: "Absent while no open expiry has a surface."
+          $ref: "#/components/schemas/SurfaceStatus"
+        feeder:
+          description: "Absent unless this node is a validator whose feeder tells, and always on the trading listener."
+          $ref: "#/components/schemas/FeederSources"
+    UnderlyingStatusCondition:
+      description: "From best to worst. `unknown`: The node's own prices are old, and it cannot tell yet whether the network's are. `reduceOnly`: A measure admits only orders that reduce a position."
+      type: string
+      enum: [open, unknown, reduceOnly, unpriced, disputed, stale, halted]
+    Upgrade:
+      description: "Another version of the protocol that the validators have decided on."
+      type: object
+      required: [version, from]
+      properties:
+        version:
+          type: integer
+        from:
+          description: "The first block that follows it."
+          type: integer
+    Validator:
+      type: object
+      required: [index, name, publicKey, address, operatorName, network, country, version, protocolVersion, state, connected, health, silentMilliseconds, roundTripMilliseconds, pathsMilliseconds, leader, proposed, votes, share, shareState, record, bond, jailed, jailedThrough, offences]
+      properties:
+        index:
+          type: integer
+        name:
+          type: string
+        publicKey:
+          $ref: "#/components/schemas/Hash"
+        address:
+          type: string
+        operatorName:
+          description: "Declared by the operator, like the next three fields; empty if not declared."
+          type: string
+        network:
+          type: string
+        country:
+          type: string
+        version:
+          type: string
+        protocolVersion:
+          description: "The newest protocol version that its node supports; null if it is not connected."
+          type: [integer, "null"]
+        state:
+          type: string
+        connected:
+          type: boolean
+        health:
+          description: "self, good, silent (no message for three seconds) or disconnected, as this node sees it."
+          type: string
+        silentMilliseconds:
+          description: "Time since its last message."
+          type: [number, "null"]
+        roundTripMilliseconds:
+          description: "The session's round-trip time, as measured by the kernel."
+          type: [number, "null"]
+        pathsMilliseconds:
+          description: "The minimum round-trip times to each validator that this validator reports, in committee order; null for itself and where unknown."
+          type: array
+          items:
+            type: [number, "null"]
+        leader:
+          description: "Whether it leads the current view: by rotation, or by coin once an election has named a leader."
+          type: boolean
+        proposed:
+          description: "Number of the latest `window` final blocks that it proposed."
+          type: integer
+        votes:
+          description: "Number of certificates that contain its vote. A certificate contains only the votes that arrived before it was complete."
+          type: integer
+        share:
+          description: "Whether it holds a share of the group key; where `shareState` is unknown, whether it was dealt one. Null before there is a key."
+          type: [boolean, "null"]
+        shareState:
+          description: "held, missing or unknown (not connected, not reporting, asked on an observer, or no key yet) (SHARE-6)."
+          type: string
+        record:
+          description: "As everybody computes it from final blocks (rules H1 to H7), unlike `health`."
+          $ref: "#/components/schemas/HealthRecord"
+        bond:
+          description: "Its bond, in USD."
+          $ref: "#/components/schemas/Decimal"
+        jailed:
+          description: "Whether its key is barred from the validator set."
+          type: boolean
+        jailedThrough:
+          description: "The last block of the ban, which from version 3 also lasts at least 12 hours; null if it is not jailed, or is barred permanently."
+          type: [integer, "null"]
+        offences:
+          description: "Offences that the state records for its key, including lane forks."
+          type: integer
+        operatorKey:
+          description: "The key that votes in place of the identity key; absent if there is none."
+          type: string
+        attestationKey:
+          description: "The key that attests deposits and payments for it; absent if there is none (ATTEST-1)."
+          type: string
+    ValidatorChange:
+      description: "A change of the set that is not in force yet."
+      type: object
+      required: [id, kind, summary, values, proposer, approvals, needed, state, waitsFor, proposedAt, approvedAt, scheduledAt, failures, stage, awaited, cause]
+      properties:
+        id:
+          type: integer
+        kind:
+          type: string
+          enum: [add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure, correction]
+        summary:
+          type: string
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangedValue"
+        proposer:
+          description: "Name of a validator."
+          type: string
+        approvals:
+          type: array
+          items:
+            type: string
+        needed:
+          type: integer
+        state:
+          type: string
+          enum: [open, approved, scheduled, ready]
+        waitsFor:
+          description: "A sentence that says what the change is waiting for and, as far as this node knows, why a member has not answered."
+          type: string
+        proposedAt:
+          type: integer
+        approvedAt:
+          type: [integer, "null"]
+        scheduledAt:
+          type: [integer, "null"]
+        failures:
+          description: "Number of failed key generations for this change (CHANGE-5). It is dropped after the third or, with seven or more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not count."
+          type: integer
+        stage:
+          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
+          type: string
+        awaited:
+          description: "The names of those who hold it up. A newcomer has its proposed name."
+          type: array
+          items:
+            type: string
+        attemptsAllowed:
+          description: "The failures after which it is dropped at the latest. Only for a change of the committee."
+          type: integer
+        cause:
+          type: string
+          enum: [proposal, evidence, health]
+    ValidatorGroup:
+      description: "Validators that declare the same value."
+      type: object
+      required: [name, validators]
+      properties:
+        name:
+          description: "Empty for validators that declare nothing."
+          type: string
+        validators:
+          type: integer
+    Validators:
+      type: object
+      required: [validators, standbys, epoch, changes, concentratedOperators, neededProtocolVersion, view, quorum, fastQuorum, faulty, slow, keys, window, height, stateRoot, consistency]
+      properties:
+        validators:
+          type: array
+          items:
+            $ref: "#/components/schemas/Validator"
+        standbys:
+          description: "The standby validators."
+          type: array
+          items:
+            $ref: "#/components/schemas/StandbyValidator"
+        epoch:
+          description: "The number of this validator set, which counts committee changes."
+          type: integer
+        changes:
+          description: "Changes that are not yet in force, in the order of their proposal."
+          type: array
+          items:
+            $ref: "#/components/schemas/ValidatorChange"
+        outcomes:
+          description: "What became of the latest changes of the committee, oldest first: at most 16 approved ones and 16 others (CHANGE-6). Absent before protocol version 5."
+          type: array
+          items:
+            $ref: "#/components/schemas/ChangeOutcome"
+        concentratedOperators:
+          description: "The declared operators that have several seats, and more than `faulty`."
+          type: array
+          items:
+            $ref: "#/components/schemas/OperatorSeats"
+        neededProtocolVersion:
+          description: "The protocol version that every node needs: the one in force, or that of an approved upgrade."
+          type: integer
+        view:
+          type: integer
+        quorum:
+          type: integer
+        fastQuorum:
+          type: integer
+        faulty:
+          description: "Number of Byzantine validators tolerated (f)."
+          type: integer
+        slow:
+          description: "Number of slow or offline validators that the fast path tolerates (p)."
+          type: integer
+        keys:
+          $ref: "#/components/schemas/GroupKeyState"
+        window:
+          description: "Number of recent final blocks that `proposed` and `votes` cover, at most 500."
+          type: integer
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    Vote:
+      type: object
+      required: [validator, publicKey, message, signature]
+      properties:
+        validator:
+          type: integer
+        publicKey:
+          $ref: "#/components/schemas/Hash"
+        message:
+          description: "The message that this validator signed, which any Ed25519 library can verify."
+          type: string
+        signature:
+          $ref: "#/components/schemas/Hex"
+    WaterfallEvent:
+      type: object
+      required: [debtor, layer, payer, amount, height]
+      properties:
+        debtor:
+          $ref: "#/components/schemas/Hash"
+        layer:
+          description: "The waterfall layer, 2 to 8 (LIQ-9)."
+          type: integer
+        payer:
+          $ref: "#/components/schemas/Hash"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+    WhatIf:
+      description: "`POST /v1/margin/what-if`: trades now, orders that come to rest now, then a move of prices. Everything is optional but the account."
+      type: object
+      properties:
+        account:
+          description: "The API requires it; the command takes it from its argument."
+          $ref: "#/components/schemas/AccountText"
+        cash:
+          description: "Paid in, or with a minus out."
+          $ref: "#/components/schemas/Decimal"
+        positions:
+          description: "Hypothetical trades. Trades and orders together are limited to 512."
+          type: array
+          items:
+            $ref: "#/components/schemas/SupposedTrade"
+        orders:
+          type: array
+          items:
+            $ref: "#/components/schemas/SupposedOrder"
+        moves:
+          type: array
+          items:
+            $ref: "#/components/schemas/SupposedMove"
+    Withdrawal:
+      description: "An open withdrawal, with what the custodian needs in order to pay it."
+      type: object
+      required: [withdrawal, account, amount, destination, source, sourceName, requested, payableFrom, payableUntil, authorised]
+      properties:
+        withdrawal:
+          description: "Its number."
+          type: integer
+        account:
+          $ref: "#/components/schemas/Hash"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        destination:
+          description: "UTF-8 text, or 128 bytes that begin with ff and are encrypted to the custodian (CUSTODY-12)."
+          $ref: "#/components/schemas/Hex"
+        source:
+          description: "Index into the sources of the genesis."
+          type: integer
+        sourceName:
+          description: "Null where the genesis names no sources."
+          type: [string, "null"]
+        requested:
+          $ref: "#/components/schemas/Time"
+        payableFrom:
+          description: "It may be paid from this time until `payableUntil`, which is null if there is no end."
+          $ref: "#/components/schemas/Time"
+        payableUntil:
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        authorised:
+          description: "Whether it is authorised, after which it cannot be cancelled."
+          type: boolean
+        height:
+          description: "Only when a single withdrawal is read, like `stateRoot`, `consistency` and `proof`."
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+        proof:
+          $ref: "#/components/schemas/Proof"
+    Withdrawals:
+      type: object
+      required: [withdrawals, height, stateRoot, consistency]
+      properties:
+        withdrawals:
+          description: "Ascending by number, at most a thousand."
+          type: array
+          items:
+            $ref: "#/components/schemas/Withdrawal"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"

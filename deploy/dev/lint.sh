@@ -10,6 +10,7 @@ if [ "${1:-}" = --fix ]; then
 fi
 
 deploy/dev/reference.py --check
+deploy/dev/answers/generate.py --check
 swift format lint --strict --parallel --recursive "${swift_paths[@]}"
 for source in Sources/*/C*/*.c; do
   clang -fsyntax-only -Wall -Wextra -Werror -I "${source%/*}/include" "$source"

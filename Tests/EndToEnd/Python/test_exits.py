@@ -12,7 +12,7 @@ import novation as n
 from ccxt_support import TwoTraders, ids, patiently, pick
 from local_network import DELAYS, PATIENCE, Devnet, execute, until
 from novation.ccxt._symbols import name_of
-from novation.models.accounts import Protection, WaitingTrigger
+from novation.models import Protection, WaitingTrigger
 
 
 class ExitTests(TwoTraders):

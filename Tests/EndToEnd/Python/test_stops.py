@@ -7,7 +7,7 @@ import unittest
 
 from local_network import DELAYS, Devnet, execute, require_optimised, run, until
 from novation import Client, Place, Stop
-from novation.models.accounts import WaitingTrigger
+from novation.models import WaitingTrigger
 
 NAMES = ("BTC-1APR26", "BTC-22APR26")
 

@@ -34,7 +34,6 @@ from ._book import Level, OrderBook
 from ._client import AsyncClient, Client
 from ._documents import Account, Event, Fill, Holdings, Order, OrderResult, Payment, Position, Receipt
 from ._errors import InvalidInput, NotSent, NovationError, ProofError, ReadError
-from ._explanations import RejectionFigures, StopWarning
 from ._instrument import Instrument
 from ._interchain_actions import (
     LinkAccept,
@@ -64,6 +63,7 @@ from ._transaction import Transaction
 from ._triggers import OneCancelsOther, OneTriggersOther, Stop, TakeProfit, Trigger
 from ._verifier import Proven, Verifier
 from ._what_if import Move
+from .models import RejectionFigures, StopWarning
 
 __all__ = [
     "AcceptPositions",

@@ -8,13 +8,12 @@ from typing import Any, Self, TypeVar
 
 from ._actions import Side
 from ._errors import ReadError, malformed_as
-from ._explanations import RejectionFigures, StopWarning, figures_of, stop_warnings_of, words_of
+from ._explanations import figures_of, stop_warnings_of, words_of
 from ._model import Document as Document
 from ._model import Model
 from ._model import decimal as decimal
 from ._process import cached_property
-from .models.accounts import AccountDetails
-from .models.events import EVENT_TYPES
+from .models import EVENT_TYPES, AccountDetails, RejectionFigures, StopWarning
 
 T = TypeVar("T")
 

@@ -4,49 +4,15 @@ No proof covers any of this. It must never hide the outcome of a transaction, so
 """
 
 import logging
-from decimal import Decimal
-from typing import Literal, TypeVar
+from typing import TypeVar
 
 from ._errors import ReadError, malformed_as, printable
 from ._model import Document, Model
+from .models import RejectionFigures, StopWarning
 
 M = TypeVar("M", bound=Model)
 
 _LOG: logging.Logger = logging.getLogger("novation")
-
-
-class RejectionFigures(Model):
-    """The limit that the action at index `action` broke, in the state at `height`. Amounts are in USD.
-
-    A figure is None if it has nothing to do with the rejection. `summary` has them all as text.
-    """
-
-    action: int
-    height: int
-    instrument: str | None
-    tick: Decimal | None
-    lot: Decimal | None
-    mark_price: Decimal | None
-    required_margin: Decimal | None
-    equity: Decimal | None
-    shortfall: Decimal | None
-    balance: Decimal | None
-    withdrawable: Decimal | None
-    summary: str | None
-
-
-class StopWarning(Model):
-    """Stop and take-profit orders that outlast a position in `instrument`. `Cancel` takes the IDs in `orders`.
-
-    `kind` is `remains` if the position was closed or reversed, and `applies` if it is new and they are older. With
-    `once_filled`, that happens only when the transaction's resting order fills.
-    """
-
-    instrument: str
-    kind: Literal["remains", "applies"]
-    once_filled: bool
-    orders: list[int]
-    message: str
 
 
 def words_of(error: object) -> tuple[str, str]:

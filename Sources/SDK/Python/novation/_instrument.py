@@ -3,15 +3,14 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 from decimal import Decimal
-from typing import Literal, Self
+from typing import Self
 
 from ._model import Document, read_fields
-from ._rounding import round_price, round_quantity
-from ._wire import Amount
+from ._rounding import Tradable
 
 
 @dataclass(frozen=True)
-class Instrument:
+class Instrument(Tradable):
     """A listed future or option. A price is None while there is none. `document` holds all that the node sent."""
 
     name: str
@@ -35,11 +34,3 @@ class Instrument:
     @classmethod
     def read(cls, row: Document) -> Self:
         return cls(**read_fields(cls, row), document=row)
-
-    def round_price(self, price: Amount | float, side: Literal["buy", "sell"]) -> Decimal:
-        """The nearest multiple of the tick that is no worse for this side: down for a buy, and up for a sell."""
-        return round_price(price, self.tick, side)
-
-    def round_quantity(self, quantity: Amount | float) -> Decimal:
-        """The nearest multiple of the lot that is no larger. It is 0 for less than one lot."""
-        return round_quantity(quantity, self.lot)

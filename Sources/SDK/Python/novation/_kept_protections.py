@@ -14,7 +14,7 @@ from ._calls import finished
 from ._errors import InvalidInput, NotSent, ReadError
 from ._names import Names
 from ._queries import Queries
-from .models.accounts import Protection
+from .models import Protection
 
 _OPTIONAL_FIELDS: tuple[str, ...] = ("quantity", "delta", "vega", "trades", "freeze")
 _UNIT_NANOSECONDS: dict[str, int] = {"ns": 1, "us": 10**3, "ms": 10**6, "s": 10**9, "m": 60 * 10**9, "h": 3600 * 10**9}

@@ -7,7 +7,7 @@ from datetime import datetime
 from decimal import Decimal
 from functools import cache, lru_cache
 from types import NoneType
-from typing import Any, Literal, Self, dataclass_transform, get_args, get_origin
+from typing import Any, Literal, Self, cast, dataclass_transform, get_args, get_origin
 
 Document = dict[str, Any]
 Read = Callable[[Any], Any]
@@ -25,42 +25,58 @@ def decimal(text: str) -> Decimal:
 
 def read_fields(kind: type, document: Document) -> dict[str, Any]:
     """The arguments for a dataclass. `mark_price` is read from `markPrice`, and `from_` from `from`."""
+    required, optional = _plan(kind)
     values = {}
-    for name, key, read, if_absent in _plan(kind):
+    for name, key, read in required:
+        if (value := document.get(key)) is None:
+            raise KeyError(key)
+        values[name] = read(value)
+    for name, key, read, is_list in optional:
         value = document.get(key)
         # A position without a mark has an empty string for it.
-        if value is not None and (value != "" or if_absent is None):
-            values[name] = read(value)
-        elif if_absent:
-            values[name] = if_absent()
+        if value is None or value == "":
+            values[name] = [] if is_list else None
         else:
-            raise KeyError(key)
+            values[name] = read(value)
     return values
 
 
 @cache
-def _plan(kind: type) -> list[tuple[str, str, Read, type | None]]:
-    plan = []
+def _plan(kind: type) -> tuple[list[tuple[str, str, Read]], list[tuple[str, str, Read, bool]]]:
+    """The name, key and reader of each required field, and of each optional one with whether it defaults to a list."""
+    required, optional = [], []
     for member in fields(kind):
-        if member.name != "document":
-            key = re.sub("_(.?)", lambda match: match[1].upper(), member.name)
-            if_absent = (
-                NoneType if NoneType in get_args(member.type) else list if member.default_factory is list else None
-            )
-            plan.append((member.name, key, _reader(member.type), if_absent))
-    return plan
+        key = re.sub("_(.?)", lambda match: match[1].upper(), member.name)
+        is_list = member.default_factory is list
+        if is_list or NoneType in get_args(member.type):
+            optional.append((member.name, key, _reader(member.type), is_list))
+        elif member.name != "document":
+            required.append((member.name, key, _reader(member.type)))
+    return required, optional
 
 
 def _reader(kind: Any) -> Read:
     if get_origin(kind) is Literal:
         return str
     if get_origin(kind) is list:
-        element = _reader(get_args(kind)[0])
+        element = _element_reader(get_args(kind)[0])
         return lambda rows: list(map(element, rows))
+    if get_origin(kind) is dict:
+        element = _element_reader(get_args(kind)[1])
+        return lambda rows: {key: element(value) for key, value in rows.items()}
     if NoneType in get_args(kind):
         return _reader(get_args(kind)[0])
-    scalars: dict[type, Read] = {Decimal: decimal, datetime: datetime.fromisoformat, int: int, str: str, bool: bool}
-    return scalars.get(kind) or kind.read
+    if kind in (int, float, str, bool):
+        return cast(Read, kind)
+    parsers: dict[type, Read] = {Decimal: decimal, datetime: datetime.fromisoformat}
+    return parsers.get(kind) or kind.read
+
+
+def _element_reader(kind: Any) -> Read:
+    read = _reader(kind)
+    if NoneType in get_args(kind):
+        return lambda value: None if value is None else read(value)
+    return read
 
 
 @dataclass(frozen=True, kw_only=True)

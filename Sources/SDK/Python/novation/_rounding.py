@@ -3,9 +3,25 @@
 import math
 from decimal import Decimal, InvalidOperation
 from fractions import Fraction
+from typing import Literal
 
 from ._errors import InvalidInput
 from ._wire import CONTRACTS, DOLLARS, Amount, from_units, to_units
+
+
+class Tradable:
+    """An instrument or a combo, whose prices and quantities move in steps."""
+
+    tick: Decimal
+    lot: Decimal
+
+    def round_price(self, price: Amount | float, side: Literal["buy", "sell"]) -> Decimal:
+        """The nearest multiple of the tick that is no worse for this side: down for a buy, and up for a sell."""
+        return round_price(price, self.tick, side)
+
+    def round_quantity(self, quantity: Amount | float) -> Decimal:
+        """The nearest multiple of the lot that is no larger. It is 0 for less than one lot."""
+        return round_quantity(quantity, self.lot)
 
 
 def round_price(price: Amount | float, tick: Decimal, side: str) -> Decimal:

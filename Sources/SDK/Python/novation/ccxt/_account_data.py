@@ -7,7 +7,7 @@ from typing import Any
 from .._calls import finished, operation
 from .._documents import Account
 from .._errors import NovationError, ReadError
-from ..models.accounts import AccountOrder, LedgerEvent, OpenOrder, WaitingTrigger
+from ..models import AccountOrder, LedgerEvent, OpenOrder, WaitingTrigger
 from ._arguments import flag, order_reference
 from ._description import PAGE_ROWS
 from ._errors import as_ccxt_errors

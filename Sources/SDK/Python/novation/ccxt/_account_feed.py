@@ -11,7 +11,7 @@ from collections.abc import Callable
 from .._client import AsyncClient
 from .._errors import NovationError, advise
 from .._stream import AsyncStream
-from ..models.accounts import AccountFill, AccountOrder
+from ..models import AccountFill, AccountOrder
 from ._feed import Feed
 from ._library import Structure, ccxt
 from ._own_trades import OwnTrades

@@ -14,7 +14,7 @@ from typing import Any, Generic, Protocol, TypeVar
 from .._calls import finished
 from .._errors import ReadError, malformed_as
 from .._marks import is_combo
-from ..models.accounts import AccountOrder, LedgerEvent
+from ..models import AccountOrder, LedgerEvent
 from ._connection import AnyClient
 from ._own_trades import OwnTrade, OwnTrades
 from ._paging import Period, moment_of

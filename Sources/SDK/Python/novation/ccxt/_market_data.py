@@ -11,8 +11,7 @@ from .._documents import Event
 from .._errors import ReadError, malformed_as
 from .._instrument import Instrument
 from .._stream import AsyncStream, Stream
-from ..models.events import ExpiryGreeks, Mark
-from ..models.market import Candle, Ticker, Trade
+from ..models import Candle, ExpiryGreeks, Mark, Ticker, Trade
 from ._arguments import count
 from ._description import PAGE_ROWS, TIMEFRAMES
 from ._errors import as_ccxt_errors

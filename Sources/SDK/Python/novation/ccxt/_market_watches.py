@@ -9,7 +9,7 @@ from ccxt.async_support.base.ws.cache import ArrayCache, ArrayCacheByTimestamp  
 
 from .._calls import finished
 from .._instrument import Instrument
-from ..models.market import Ticker
+from ..models import Ticker
 from ._arguments import count, timestamp
 from ._book_feeds import BookFeeds
 from ._description import PAGE_ROWS

@@ -8,7 +8,7 @@ from typing import Any, cast
 from .._actions import Place, Side, TimeInForce
 from .._instrument import Instrument
 from .._triggers import OneTriggersOther, Source, Stop, TakeProfit, Trigger
-from ..models.accounts import AccountOrder
+from ..models import AccountOrder
 from ._arguments import flag, in_millionths, one_of, positive, rounded_amount, rounded_price
 from ._client_ids import ClientIds
 from ._exits import EXIT_NAMES, Exit

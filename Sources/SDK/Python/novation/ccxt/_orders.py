@@ -19,7 +19,7 @@ from .._instrument import Instrument
 from .._marks import is_combo
 from .._outcomes import Rejected
 from .._trader import Trading
-from ..models.accounts import AccountOrder, OpenOrder, WaitingTrigger
+from ..models import AccountOrder, OpenOrder, WaitingTrigger
 from ._account_data import OPEN_STATES, AccountData
 from ._arguments import flag, one_of, positive, rounded_amount, rounded_price
 from ._description import BATCH_ORDERS_MAX

@@ -6,7 +6,7 @@ from datetime import datetime
 from decimal import ROUND_DOWN, Decimal
 
 from .._model import Document
-from ..models.accounts import AccountFill, LedgerEvent
+from ..models import AccountFill, LedgerEvent
 
 # A liquidation, a transfer or an expiry changes a position without a trade. A program that adds up its fills needs
 # those too, so they count as trades without an order.

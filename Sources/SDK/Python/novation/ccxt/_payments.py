@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
 
-from ..models.accounts import LedgerEvent
+from ..models import LedgerEvent
 
 # ccxt's type for each of the node's. Any other, such as a payment into the default fund, counts as a transfer.
 _TYPES: dict[str, str] = {

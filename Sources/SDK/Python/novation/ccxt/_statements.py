@@ -1,8 +1,7 @@
 """The unified methods that account for cash: the ledger, and what expiries have paid."""
 
 from .._calls import finished, operation
-from ..models.accounts import LedgerEvent
-from ..models.market import Settlement
+from ..models import LedgerEvent, Settlement
 from ._account_data import AccountData
 from ._description import CURRENCY, PAGE_ROWS
 from ._errors import as_ccxt_errors

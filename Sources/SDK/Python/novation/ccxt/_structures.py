@@ -13,10 +13,21 @@ from .._book import OrderBook
 from .._documents import Account, Fill, OrderResult, Receipt
 from .._instrument import Instrument
 from .._triggers import OneTriggersOther, Stop, Trigger
-from ..models.accounts import AccountOrder, FeeTier, LedgerEvent, MarkedPosition, OpenOrder, WaitingTrigger
-from ..models.events import Mark
-from ..models.market import Candle, Greeks, Settlement, Ticker, Trade
-from ..models.network import Status
+from ..models import (
+    AccountOrder,
+    Candle,
+    FeeTier,
+    Greeks,
+    LedgerEvent,
+    Mark,
+    MarkedPosition,
+    OpenOrder,
+    Settlement,
+    Status,
+    Ticker,
+    Trade,
+    WaitingTrigger,
+)
 from ._client_ids import ClientIds
 from ._description import CURRENCY, CURRENCY_STEP
 from ._library import Structure

@@ -9,8 +9,7 @@ from collections.abc import Callable
 
 from .._client import AsyncClient
 from .._stream import AsyncStream
-from ..models.events import ComboTradeEvent, NegotiatedTradeEvent
-from ..models.market import Trade
+from ..models import ComboTradeEvent, NegotiatedTradeEvent, Trade
 from ._feed import Feed
 from ._library import Structure
 from ._snapshots import Snapshots
