@@ -7657,11 +7657,12 @@ components:
       required: [layer, used]
       properties:
         layer:
-          type: string
+          $ref: "#/components/schemas/StressLayer"
         available:
-          type: string
+          description: "Absent for otherTraders, which takes whatever is left."
+          $ref: "#/components/schemas/Decimal"
         used:
-          type: string
+          $ref: "#/components/schemas/Decimal"
     StressGap:
       description: "GAP-1: the debts that a move of a third would leave in one underlying."
       type: object
@@ -7670,22 +7671,33 @@ components:
         underlying:
           type: string
         fall:
-          type: string
+          description: "The sum of all accounts' debts after a fall of a third. It lags by at most 100 rounds."
+          $ref: "#/components/schemas/Decimal"
         rise:
-          type: string
+          description: "The same after a rise."
+          $ref: "#/components/schemas/Decimal"
         exposure:
-          type: string
+          description: "The larger of the two."
+          $ref: "#/components/schemas/Decimal"
         allowance:
-          type: string
+          description: "The gap allowance in USD."
+          $ref: "#/components/schemas/Decimal"
         beyond:
+          description: "Whether the exposure exceeds the allowance."
           type: boolean
+    StressLayer:
+      description: "A layer of the default waterfall. From protocol version 4, `otherTraders` are the winners of the price step."
+      type: string
+      enum: [ownShares, houseCapital, insurance, defaultFund, assessment, otherTraders]
     StressMove:
       type: object
       required: [name, changes]
       properties:
         name:
+          description: "At most 80 bytes."
           type: string
         changes:
+          description: "At most one for each underlying: spot from -99% to 900%, volatility within 500%, days from 0 to 365."
           type: array
           items:
             $ref: "#/components/schemas/SupposedMove"
@@ -7696,12 +7708,16 @@ components:
         name:
           type: string
         uncovered:
-          type: string
+          description: "The sum of all negative equity."
+          $ref: "#/components/schemas/Decimal"
         accounts:
+          description: "Accounts with negative equity."
           type: integer
         reaches:
-          type: string
+          description: "The last layer that pays; absent if nothing is uncovered."
+          $ref: "#/components/schemas/StressLayer"
         owners:
+          description: "Largest loss first."
           type: array
           items:
             $ref: "#/components/schemas/StressOwner"
@@ -7714,11 +7730,12 @@ components:
       required: [owner, uncovered, accounts]
       properties:
         owner:
-          type: string
+          $ref: "#/components/schemas/Hash"
         book:
+          description: "The private book whose pool this is."
           type: integer
         uncovered:
-          type: string
+          $ref: "#/components/schemas/Decimal"
         accounts:
           type: integer
     StressReport:
@@ -7728,10 +7745,11 @@ components:
         height:
           type: integer
         stateRoot:
-          type: string
+          $ref: "#/components/schemas/Hash"
         consistency:
-          type: string
+          $ref: "#/components/schemas/Consistency"
         accounts:
+          description: "Accounts with positions, a debt or a share of the default fund."
           type: integer
         positions:
           type: integer
@@ -7746,17 +7764,21 @@ components:
         protocolVersion:
           type: integer
         gaps:
+          description: "One for each underlying. Empty before protocol version 4, and without liquidation."
           type: array
           items:
             $ref: "#/components/schemas/StressGap"
     StressRequest:
+      description: "The body of `POST /v1/risk/stress`."
       type: object
       properties:
         moves:
+          description: "1 to 256 moves; the built-in ones if omitted."
           type: array
           items:
             $ref: "#/components/schemas/StressMove"
         top:
+          description: "Owners to list for each move, from 1 to 100; 10 if omitted."
           type: integer
     StressStalePrice:
       type: object
@@ -7765,7 +7787,7 @@ components:
         underlying:
           type: string
         ageMilliseconds:
-          description: "Nil if a price is missing."
+          description: "Of the oldest price that marks a position; absent if one is missing."
           type: integer
     SubAccount:
       type: object

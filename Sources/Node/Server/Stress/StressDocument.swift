@@ -29,7 +29,9 @@ struct StressReport: Sendable {
 /// The body of `POST /v1/risk/stress`.
 package struct StressRequest: Codable {
   package struct Move: Codable {
+    /// At most 80 bytes.
     let name: String
+    /// At most one for each underlying: spot from -99% to 900%, volatility within 500%, days from 0 to 365.
     let changes: [WhatIfDocument.Move]
 
     package init(name: String, changes: [WhatIfDocument.Move]) {
@@ -38,7 +40,9 @@ package struct StressRequest: Codable {
     }
   }
 
+  /// 1 to 256 moves; the built-in ones if omitted.
   let moves: [Move]?
+  /// Owners to list for each move, from 1 to 100; 10 if omitted.
   let top: Int?
 
   package init(moves: [Move]?, top: Int?) {
@@ -50,17 +54,22 @@ package struct StressRequest: Codable {
 package struct StressDocument: Codable {
   package struct Stale: Codable, Sendable {
     package var underlying: String
-    /// Nil if a price is missing.
+    /// Of the oldest price that marks a position; absent if one is missing.
     package var ageMilliseconds: Int64?
   }
 
   /// GAP-1: the debts that a move of a third would leave in one underlying.
   package struct Gap: Codable, Sendable {
     package let underlying: String
-    package let fall: String
-    package let rise: String
-    package let exposure: String
-    package let allowance: String
+    /// The sum of all accounts' debts after a fall of a third. It lags by at most 100 rounds.
+    package let fall: DecimalText
+    /// The same after a rise.
+    package let rise: DecimalText
+    /// The larger of the two.
+    package let exposure: DecimalText
+    /// The gap allowance in USD.
+    package let allowance: DecimalText
+    /// Whether the exposure exceeds the allowance.
     package let beyond: Bool
 
     init(_ view: GapView, of symbol: String) {
@@ -71,35 +80,43 @@ package struct StressDocument: Codable {
   }
 
   package struct Owner: Codable {
-    package var owner: String
+    package var owner: HashText
+    /// The private book whose pool this is.
     package var book: Int?
-    package var uncovered: String
+    package var uncovered: DecimalText
     package var accounts: Int
   }
 
   package struct Layer: Codable {
-    package var layer: String
-    package var available: String?
-    package var used: String
+    package var layer: StressLayerText
+    /// Absent for otherTraders, which takes whatever is left.
+    package var available: DecimalText?
+    package var used: DecimalText
   }
 
   package struct Move: Codable {
     package var name: String
-    package var uncovered: String
+    /// The sum of all negative equity.
+    package var uncovered: DecimalText
+    /// Accounts with negative equity.
     package var accounts: Int
-    package var reaches: String?
+    /// The last layer that pays; absent if nothing is uncovered.
+    package var reaches: StressLayerText?
+    /// Largest loss first.
     package var owners: [Owner]
     package var waterfall: [Layer]
   }
 
   package let height: UInt64
-  package let stateRoot: String
-  package let consistency: String
+  package let stateRoot: HashText
+  package let consistency: ConsistencyText
+  /// Accounts with positions, a debt or a share of the default fund.
   package let accounts: Int
   package let positions: Int
   package let stalePrices: [Stale]
   package let moves: [Move]
   package let protocolVersion: UInt32
+  /// One for each underlying. Empty before protocol version 4, and without liquidation.
   package let gaps: [Gap]
 
   init(_ report: StressReport) {
