@@ -1,5 +1,6 @@
 // What-if questions as clients make them.
 
+public import ClearingModel
 public import Primitives
 
 extension WhatIfDocument {
@@ -11,6 +12,13 @@ extension WhatIfDocument {
     positions = trades.filter { $0.value != 0 }.map {
       Trade(instrument: $0.key, quantity: Decimal.format($0.value, scale: Decimal.quantityScale))
     }
+  }
+
+  /// Asks what the account's margin would be if this order came to rest now.
+  public init(resting order: PlaceOrder, of account: AccountID, underlyings: [UnderlyingTerms]) {
+    let name = InstrumentName.format(order.instrument, underlyings: underlyings)
+    self.account = account.hex
+    orders = [Order(instrument: name, side: order.side.name, quantity: lots(order.quantity), price: money(order.price))]
   }
 }
 
