@@ -57,6 +57,8 @@ def _described(text: str) -> Schema:
 def _schema(shape: Shape, comment: Comment, catalog: Catalog) -> Schema:
     notes = comment.notes
     match shape:
+        case Declaration() if notes.keys() - {"Count"}:
+            raise Unreadable(f"a comment cannot narrow the type {shape.name}, as this one would: {notes}")
         case Declaration():
             return {"$ref": REFERENCE + catalog.schema_name(shape)}
         case Array(element):

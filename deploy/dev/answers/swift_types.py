@@ -13,7 +13,9 @@ MODIFIERS = r"(?:(?:public|package|internal|fileprivate|private)(?:\(set\))? |fi
 OPENING = re.compile(rf"{MODIFIERS}(struct|enum|class|actor|extension) ([\w.]+)(.*)")
 ALIAS = re.compile(rf"{MODIFIERS}typealias (\w+) = (.+)")
 VARIABLE = re.compile(rf"((?:@\w+(?:\(.*\))? )*){MODIFIERS}(?:var|let) (.*)")
+# `name: Type? = value`, unless a second property follows the value.
 STORED = re.compile(r"`?(\w+)`?: ([\w.\[\]:? ]+?)(\?)?(?: = (?!.*, \w+:[^)]*$).*)?")
+# A brace before any `=` opens a getter, unless an observer follows it.
 COMPUTED = re.compile(r"[^=]*\{(?! (?:didSet|willSet)).*")
 CASE = re.compile(r'`?(\w+)`?(?: = "([^"\\]*)")?')
 
@@ -62,6 +64,8 @@ class Declaration:
     def read_member(self, code: str, comment: Comment) -> None:
         if re.search(r"\benum CodingKeys\b|\bfunc encode\(to \w+: any Encoder", code):
             self.faults.append("it chooses its own keys")
+        elif code.startswith("#if"):
+            self.faults.append("its members depend on the build")
         elif self.kind == "enum" and code.startswith("case "):
             self._read_cases(code, comment)
         elif (variable := VARIABLE.fullmatch(code)) and not COMPUTED.fullmatch(variable[2]):
@@ -118,6 +122,8 @@ def declarations(path: Path) -> Iterator[Declaration]:
             scopes.append(Declaration(opening[1], prefix + opening[2], place, comment, is_codable))
             if opening[1] == "enum" and not conformances.startswith(": String"):
                 scopes[-1].faults.append("its cases are not strings")
+            if opening[1] in ("class", "actor"):
+                scopes[-1].faults.append("it is no struct")
             scopes[-1].read_member(body.removesuffix("}").strip(), Comment.of([]))
             yield scopes[-1]
 

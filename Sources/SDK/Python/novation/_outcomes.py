@@ -4,8 +4,9 @@ from decimal import Decimal
 
 from ._documents import Receipt
 from ._errors import NovationError
-from ._explanations import RejectionFigures, figures_of, words_of
+from ._explanations import figures_of, words_of
 from ._transaction import Transaction
+from .models import RejectionFigures
 
 
 class Rejected(NovationError):
