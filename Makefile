@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private demo-vault check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-page bench-once package dist docs contract format lint install clean
+.PHONY: help build executable lab demo demo-interchain demo-private demo-vault check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-page bench-once package dist docs contract format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -12,10 +12,12 @@ help: ## list the targets
 demo: executable ## four validators on this machine, one real session, end to end
 	@deploy/dev/demo.sh
 
-demo-interchain: executable ## a spread moves between two networks, and a shard's forged checkpoint is reverted
+demo-interchain: ## a spread moves between two networks, and a shard's forged checkpoint is reverted
+	@deploy/build.sh any --lab
 	@deploy/dev/demo-interchain.py
 
-demo-private: executable ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
+demo-private: ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
+	@deploy/build.sh any --lab
 	@deploy/dev/demo-private.py
 
 demo-vault: executable ## USDC goes from a wallet through the vault and a trade to another wallet, on a local Ethereum
@@ -53,7 +55,7 @@ test-mutants: ## only the mutants: the tests must catch every bug that is compil
 test-upgrade: ## upgrade a network of each supported release to this checkout, under load
 	@deploy/dev/test-upgrade.sh $(ARGS)
 
-test-systemd: dist ## the package, the tarball and the Ansible role on a real systemd in containers: runbooks, faults and upgrades (root)
+test-systemd: dist lab ## the package, the tarball and the Ansible role on a real systemd in containers: runbooks, faults and upgrades (root)
 	@Tests/EndToEnd/System/test-systemd.sh
 	@Tests/EndToEnd/System/test-units.sh
 	@Tests/EndToEnd/System/test-services.sh
@@ -70,7 +72,7 @@ soak: ## two hours under load: faults of validators and of all services, then re
 	@deploy/dev/soak.sh services
 	@deploy/dev/soak.sh replacements
 
-campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
+campaign: lab ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh
 
 search-profit: ## let a coalition of keys look for profit at others' expense; ARGS=--help lists options
@@ -98,6 +100,9 @@ build: ## the optimised, fully static executable, at .build/novation
 executable: ## .build/bin/novation: the optimised executable if it is up to date, or else a quick build
 	@deploy/build.sh any
 
+lab: ## the optimised laboratory, at .build/novation-lab: simulations, attacks, special benchmarks and training
+	@deploy/build.sh release --lab
+
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh
 
@@ -116,5 +121,5 @@ contract: ## compile the vault's contract into the Python package
 	@.build/vault-python/bin/python deploy/dev/contract.py
 
 clean: ## forget what was built here, not the fetched packages
-	@rm -rf .build/novation .build/quick .build/bin .build/builds/*/*/release .build/builds/*/*/debug
+	@rm -rf .build/novation .build/novation-lab .build/quick .build/bin .build/builds/*/*/release .build/builds/*/*/debug
 	@rm -rf .build/*/release .build/*/debug .build/release .build/debug

@@ -204,11 +204,10 @@ area("Tools") {
   module("CPoll", as: .c)
   // The CSV reader, and the layouts and units of recorded option chains
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
-  let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator"]
   // Devnet, replay and the margin backtest
-  module("DevTools", uses: devnet + ["OptionChains", "SmileFit", "Stress"], .unoptimised)
-  // The load generator, the measurements of `bench`, and a proxy that delays or breaks loopback links
-  module("Benchmarks", uses: ["BlockSimulator", "CPoll", "DevTools", "Training"])
+  module("DevTools", uses: ["InterchainServices", "Node", "OptionChains", "SmileFit", "Stress"], .unoptimised)
+  // The load generator, and the measurements of `bench`
+  module("Benchmarks", uses: ["CPoll", "DevTools"])
   tests("OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
 }
 area("CLI") {
@@ -233,8 +232,21 @@ testFolder("Lab") {
   module("BlockSimulator", uses: ["Reference", "Segments"])
   // Trains and evaluates tuning models in the simulator
   module("Training", uses: ["Simulator"])
+  // The file that places a simulated network's validators in regions
+  module("Topologies", uses: ["ServiceKit", "Simulator"], .unoptimised)
+  // A proxy that delays or breaks the loopback links between validators
+  module("PeerProxy", uses: ["CPoll", "Primitives"])
+  // Attacks, frauds, tuning trials and special benchmarks on real processes
+  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "PeerProxy", "Training"])
+  // Simulations, special benchmarks, training, and frauds on a devnet
+  module("LabCommands", uses: ["Experiments", "OperatorCommands", "Topologies"], .unoptimised)
+  // The laboratory's entry point
+  module("novation-lab", uses: ["LabCommands"], .unoptimised, as: .executable)
 }
-testFolder("Unit/Lab") { tests("Training", uses: ["Training"]) }
+testFolder("Unit/Lab") {
+  tests("Training", uses: ["Training"])
+  tests("Experiments", uses: ["Experiments", "Topologies"])
+}
 testFolder("Support") {
   module("TestSupport", .unoptimised)
   module("AllocationCounter", as: .c)
@@ -264,13 +276,13 @@ testFolder("Fixtures") {
   fixtures("Reliability", uses: ["Reliability"])
   fixtures("Survival", uses: ["Survival"])
   fixtures("Storage", uses: ["Storage"])
-  fixtures("Network", uses: ["Benchmarks", "Yams"])
+  fixtures("Network", uses: ["BookWallet", "DevTools", "PeerProxy", "Simulator", "Yams"])
 }
 testFolder("Fuzz") {
   let decoders = ["Channel", "History", "Reliability", "Replica", "Statements", "Storage"]
   module("FuzzTargets", uses: decoders + ["BlockSimulator"], .unoptimised)
   let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server", "VaultServices"]
-  module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)
+  module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures", "Topologies"], .unoptimised)
   module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)
   tests("TextFuzz", uses: ["TextFuzzTargets"])
 }
@@ -409,10 +421,9 @@ struct Module {
     let sanitizers = Build.current == .fuzz ? ["-g1", "-fsanitize=address,fuzzer-no-link"] : []
     let c: [CSetting] = [.unsafeFlags(["-O2"] + sanitizers, .when(configuration: .debug))]
     // A static FoundationEssentials needs two more archives. Only the toolchain's own linker knows its sanitizers.
-    let linking = [
-      "novation": ["-static-executable", "-l_FoundationCShims", "-l_FoundationCollections"],
-      "Fuzz": ["-sanitize=fuzzer,address", "-use-ld=lld"],
-    ][name].map { [LinkerSetting.unsafeFlags($0)] }
+    let whole = ["-static-executable", "-l_FoundationCShims", "-l_FoundationCollections"]
+    let linking = ["novation": whole, "novation-lab": whole, "Fuzz": ["-sanitize=fuzzer,address", "-use-ld=lld"]][name]
+      .map { [LinkerSetting.unsafeFlags($0)] }
     return switch kind {
     case .system(let apt): .systemLibrary(name: name, path: path, providers: apt.map { [.apt([$0])] })
     case .c: .target(name: name, dependencies: uses, path: path, cSettings: c)

@@ -5,6 +5,8 @@
 #   build.sh quick    mostly unoptimised, at .build/quick/novation, in a third of the time
 #   build.sh any      quick, unless the optimised executable is up to date
 #   build.sh install  optimised, unless it is up to date; under sudo, as the user who has the toolchain and owns .build
+#
+# With --lab after release, quick or any, it also builds novation-lab in the same way, and puts it beside the executable.
 source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
 
 sources=$(find Package.swift Sources deploy/dev/{compile.sh,clang} -path Sources/SDK/Python -prune -o -type f -print0 |
@@ -13,10 +15,13 @@ sources=$(find Package.swift Sources deploy/dev/{compile.sh,clang} -path Sources
 inputs() { echo "$sources" && { grep -s '"revision"' Package.resolved || true; }; }
 is_up_to_date() { [ -x .build/novation ] && [ "$(cat .build/novation.inputs 2>/dev/null)" = "$(inputs)" ]; }
 
+products=(novation)
+[ "${2:-}" != --lab ] || products+=(novation-lab)
+
 # build BUILD BUILT DESTINATION
 build() {
-  say "building novation ($1 build)"
-  deploy/dev/compile.sh "$1" --product novation
+  say "building ${2##*/} ($1 build)"
+  deploy/dev/compile.sh "$1" --product "${2##*/}"
   if LC_ALL=C readelf -d "$2" | grep 'Dynamic section' >/dev/null; then
     refuse "$2 has a dynamic section, so it is not static: check -static-executable in Package.swift"
   fi
@@ -26,22 +31,26 @@ build() {
   say "$3: $(du -h "$3" | cut -f1), static"
 }
 release() {
-  build release .build/release/novation .build/novation
+  for product in "${products[@]}"; do build release ".build/release/$product" ".build/$product"; done
   inputs >.build/novation.inputs
 }
 # With the test targets of `make test`, so that SwiftPM plans both builds once.
-quick() { NOVATION_TESTS=$(quick_targets) build quick .build/builds/quick/release/novation .build/quick/novation; }
+quick() {
+  for product in "${products[@]}"; do
+    NOVATION_TESTS=$(quick_targets) build quick ".build/builds/quick/release/$product" ".build/quick/$product"
+  done
+}
 
 case ${1:-release} in
 release) release ;;
 quick) quick ;;
-any) is_up_to_date || quick ;;
+any) if ! is_up_to_date; then quick; elif [ "${2:-}" = --lab ]; then release; fi ;;
 install)
   if is_up_to_date; then exit 0; fi
   if [ "$(id -u)" -eq 0 ] && [ "${SUDO_USER:-root}" != root ]; then exec sudo -u "$SUDO_USER" -i "$PWD/deploy/build.sh"; fi
   release
   ;;
-*) refuse "usage: deploy/build.sh [quick|any|install]" ;;
+*) refuse "usage: deploy/build.sh [release|quick|any|install] [--lab]" ;;
 esac
 
 mkdir -p .build/bin

@@ -16,43 +16,45 @@
 # lies in .build/fuzz as crash-TARGET-..., and progress.json there has the totals of each target.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
+require_lab() { [ -x .build/novation-lab ] || refuse "no .build/novation-lab: run make lab first"; }
+
 simulate() {
   local hours="${1:-2000}" share family part
   [ $# -eq 0 ] || shift
-  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  require_lab
   # Percent of the hours; those of the last nine cost four times as much.
   for share in swarm:46 strained:45 storm:1 tuned:1 crisis:1 resharing:1 rekey:1 upgrade:1 state-sync:1 sealed:1 elections:1; do
     family="${share%:*}"
     part="$(awk -v hours="$hours" -v percent="${share#*:}" 'BEGIN { print hours * percent / 100 }')"
     say "simulated networks, $family, up to $part cluster-hours"
-    nice -n 10 .build/novation simulate "--$family" --campaign ".build/$family.jsonl" --hours "$part" "$@"
+    nice -n 10 .build/novation-lab simulate "--$family" --campaign ".build/$family.jsonl" --hours "$part" "$@"
   done
   say "Twins, three views"
-  nice -n 10 .build/novation simulate --campaign .build/twins.jsonl --twins 3
+  nice -n 10 .build/novation-lab simulate --campaign .build/twins.jsonl --twins 3
 }
 
 succession() {
-  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  require_lab
   say "committees that change, ${1:-2000} seeds"
-  nice -n 10 .build/novation simulate --succession --campaign .build/succession.jsonl --seeds "${1:-2000}"
+  nice -n 10 .build/novation-lab simulate --succession --campaign .build/succession.jsonl --seeds "${1:-2000}"
 }
 
 combined() {
-  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  require_lab
   say "all systems together, ${1:-5000} seeds from ${2:-1} on"
-  nice -n 10 .build/novation simulate --combined --seeds "${1:-5000}" --seed "${2:-1}"
+  nice -n 10 .build/novation-lab simulate --combined --seeds "${1:-5000}" --seed "${2:-1}"
 }
 
 interchain() {
-  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  require_lab
   say "swaps, links and shards, ${1:-10000} seeds from ${2:-1} on"
-  nice -n 10 .build/novation simulate --interchain --seeds "${1:-10000}" --seed "${2:-1}"
+  nice -n 10 .build/novation-lab simulate --interchain --seeds "${1:-10000}" --seed "${2:-1}"
 }
 
 books() {
-  [ -x .build/novation ] || refuse "no .build/novation: run make build first"
+  require_lab
   say "private books, ${1:-2000} seeds from ${2:-1} on"
-  nice -n 10 .build/novation simulate --private --seeds "${1:-2000}" --seed "${2:-1}"
+  nice -n 10 .build/novation-lab simulate --private --seeds "${1:-2000}" --seed "${2:-1}"
 }
 
 mutants() {

@@ -10,7 +10,7 @@ import sys
 from decimal import Decimal
 from typing import Any
 
-from demos import HANG_SECONDS, NOVATION, Network, ask, await_condition, check, demonstrate, say, stop
+from demos import HANG_SECONDS, LAB, NOVATION, Network, ask, await_condition, check, demonstrate, say, stop
 
 FUTURE: str = "BTC-22APR26"
 LOW_CALL: str = "BTC-22APR26-100000-C"
@@ -107,7 +107,9 @@ def survive_forgery(anchor: Network, shard: Network, archive: str) -> None:
     watcher_before: Decimal = anchor.cash("watcher")
 
     say(f"the shard's whole committee signs a checkpoint that mints {MINTED:,} USD")
-    forgery: Any = ask("devnet", "forge", "--dir", anchor.directory, "--to", "bob", "--amount", MINTED, progress=True)
+    forgery: Any = ask(
+        "devnet", "forge", "--dir", anchor.directory, "--to", "bob", "--amount", MINTED, progress=True, program=LAB
+    )
     print(f"{forgery['signers']} validators sign checkpoint {forgery['checkpoint']}, and the anchor posts it")
 
     say("the watcher challenges it, and the anchor replays it")

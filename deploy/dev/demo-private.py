@@ -20,6 +20,7 @@ from typing import Any
 
 from demos import (
     HANG_SECONDS,
+    LAB,
     NOVATION,
     DemoFailure,
     Network,
@@ -96,7 +97,7 @@ class Book:
 
     def devnet(self, command: str, *arguments: object) -> Any:
         places: tuple[object, ...] = ("--dir", self.network.directory, "--wallets", self.files / "wallets")
-        return ask("devnet", command, 0, *places, *arguments, progress=True)
+        return ask("devnet", command, 0, *places, *arguments, progress=True, program=LAB)
 
     def status(self) -> Any:
         return self.network.ask("private", "status", 0)["privateBook"]

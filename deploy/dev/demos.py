@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 NOVATION: str = os.environ.get("NOVATION_EXECUTABLE", str(Path(__file__).resolve().parents[2] / ".build/bin/novation"))
+LAB: str = os.environ.get("NOVATION_LAB", str(Path(NOVATION).resolve().with_name("novation-lab")))
 # Only ends a demonstration that hangs: ten times the longest usual wait.
 HANG_SECONDS: int = 600
 
@@ -34,7 +35,7 @@ def check(holds: bool, claim: str) -> None:
     print(f"checked: {claim}", flush=True)
 
 
-def execute(arguments: tuple[object, ...], progress: bool) -> str:
+def execute(arguments: tuple[object, ...], progress: bool, program: str = NOVATION) -> str:
     """Runs a command and returns its output. With `progress`, its standard error goes to the screen.
 
     A stall of three seconds makes the network refuse whatever needs fresh prices, so such a command is repeated.
@@ -44,12 +45,12 @@ def execute(arguments: tuple[object, ...], progress: bool) -> str:
     deadline = time.monotonic() + HANG_SECONDS
     sys.stdout.flush()
     while True:
-        done = subprocess.run([NOVATION, *words], stdout=subprocess.PIPE, stderr=errors, text=True, check=False)
+        done = subprocess.run([program, *words], stdout=subprocess.PIPE, stderr=errors, text=True, check=False)
         if done.returncode == 0:
             return done.stdout
         said = done.stdout + (done.stderr or "")
         if done.returncode != 1 or "stalePrice" not in said or time.monotonic() > deadline:
-            raise DemoFailure(f"`novation {' '.join(words)}` failed\n{done.stderr or ''}")
+            raise DemoFailure(f"`{Path(program).name} {' '.join(words)}` failed\n{done.stderr or ''}")
         print("waiting for fresh prices", flush=True)
         time.sleep(2)
 
@@ -59,9 +60,9 @@ def show(*arguments: object, progress: bool = False) -> None:
     print(execute(arguments, progress), end="", flush=True)
 
 
-def ask(*arguments: object, progress: bool = False) -> Any:
+def ask(*arguments: object, progress: bool = False, program: str = NOVATION) -> Any:
     """Runs a command and returns its JSON document."""
-    return json.loads(execute((*arguments, "--json"), progress))
+    return json.loads(execute((*arguments, "--json"), progress, program))
 
 
 def await_condition(what: str, holds: Callable[[], bool], seconds: int = HANG_SECONDS) -> None:

@@ -6,7 +6,8 @@
 #   deploy/dev/soak.sh replacements    validators that are replaced and lose their quorum, in the spread thread layout
 #   deploy/dev/soak.sh damage          instead, one flipped bit in each of 200 copies of a network
 #
-# Without --executable it builds this checkout. Paths are relative to the repository.
+# Without --executable it builds this checkout. `services` and `damage` need novation-lab beside the executable.
+# Paths are relative to the repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 python=
@@ -25,6 +26,6 @@ if [[ ${1:-} =~ ^(services|replacements|damage)$ ]]; then
 fi
 case " $* " in
   *" --executable"[\ =]* | *" --help "* | *" -h "*) ;;
-  *) deploy/build.sh ;;
+  *) deploy/build.sh release --lab ;;
 esac
 PYTHONPATH=Tests/Compatibility/Release exec "$python" -B "Tests/EndToEnd/Soak/$script" "$@"

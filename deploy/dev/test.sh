@@ -62,7 +62,7 @@ area() {
 # An unoptimised network needs half a processor even when it is idle, so fewer suites run at once.
 quick() {
   deploy/dev/test-tools.sh
-  deploy/build.sh quick
+  deploy/build.sh quick --lab
   compile quick "$(quick_targets)"
   NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --suites "$(nproc)" \
     "${python_package[@]}" "${quick_vault[@]}" "${scripts[@]}" "$@"
@@ -78,7 +78,7 @@ checked() {
 # The tests themselves need no optimisation, so they are compiled in the quick build.
 release() {
   deploy/dev/test-tools.sh --release
-  deploy/build.sh
+  deploy/build.sh release --lab
   compile quick "NetworkTests $(release_targets)"
   NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" "${previous_manual[@]}" \
     "${whole_vault[@]}" "${debian_package[@]}" "$@"
@@ -86,7 +86,7 @@ release() {
 
 full() {
   deploy/dev/test-tools.sh --release
-  deploy/build.sh
+  deploy/build.sh release --lab
   compile checked "$(test_targets Tests)"
   if [ $# -eq 0 ]; then
     NOVATION_TAKER=$(deploy/dev/example-package.sh)

@@ -12,6 +12,6 @@ package enum OperatorMenu {
     ExportStateCommand.self, ReconcileCommand.self,
   ]
   package static let develop: [any ParsableCommand.Type] = [
-    DevnetCommand.self, ReplayCommand.self, BenchCommand.self, SimulateCommand.self,
+    DevnetCommand.self, ReplayCommand.self, BenchCommand.self,
   ]
 }

@@ -21,8 +21,7 @@ enum Program {
   static func main() {
     Hardening.apply()
     ThreadLimits.apply(for: CommandLine.arguments.dropFirst().first)
-    Assertions.areEnabled =
-      CommandLine.arguments.dropFirst().first == "simulate" || getenv("NOVATION_ASSERTIONS") != nil
+    Assertions.areEnabled = getenv("NOVATION_ASSERTIONS") != nil
     // Before the arguments are parsed: until then a reload would end the process.
     if CommandLine.arguments.dropFirst().first == "start" { NodeSignals.install() }
     Task.detached {

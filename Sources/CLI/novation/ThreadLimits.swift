@@ -16,8 +16,8 @@ enum ThreadLimits {
 
   /// Must come before the first task or connection. `command` is the first argument.
   static func apply(for command: String?) {
-    // These two are there to load the whole machine, and no unit runs them.
-    guard command != "bench", command != "simulate" else { return }
+    // It is there to load the whole machine, and no unit runs it.
+    guard command != "bench" else { return }
     NIOSingletons.groupLoopCountSuggestion = eventLoops
     NIOSingletons.blockingPoolThreadCountSuggestion = eventLoops
     linux_limit_dispatch_workers(UInt32(command == "private" ? ParallelProver.coresMax : workersMax))

@@ -1,16 +1,16 @@
 // The benchmark of a running network: its phases, one after the other.
 
-import Clearing
+package import Clearing
 import Client
-import DevTools
+package import DevTools
 import Platform
-import Primitives
-import Sodium
+package import Primitives
+package import Sodium
 
 /// The parts of a benchmark, in the order in which they run. The loads come last, so that their newest receipts are not pruned
 /// before they are checked.
 public enum BenchPhase: String, CaseIterable, Sendable {
-  case machine, signatures, reads, linearizable, idle, single, held, batch
+  case machine, reads, linearizable, idle, single, held, batch
   /// Runs until `BenchOptions.actions` have executed.
   case memory
 
@@ -34,7 +34,6 @@ public struct BenchOptions: Sendable {
   /// The keys that take turns to sign single-action transactions, at least one for each connection. Nil for exactly one.
   public var signers: Int?
   public var seed: UInt64 = 1
-  public var kills = false
   /// Whether every order travels in an envelope.
   public var isSealed: Bool = false
   public var phases: Set<BenchPhase> = BenchPhase.standard
@@ -45,17 +44,17 @@ public struct BenchOptions: Sendable {
 }
 
 public struct Bench: Sendable {
-  let options: BenchOptions
-  let progress: @Sendable (String) -> Void
-  let network: BenchNetwork
-  let devnet: Devnet?
-  let began: Instant
+  package let options: BenchOptions
+  package let progress: @Sendable (String) -> Void
+  package let network: BenchNetwork
+  package let devnet: Devnet?
+  package let began: Instant
   /// Makes every run's client ids its own.
-  let run = UInt64(Clock.wall / Duration64.millisecond)
+  package let run = UInt64(Clock.wall / Duration64.millisecond)
 
-  static let warmup = Duration64.second
+  package static let warmup = Duration64.second
   /// Money of each trader.
-  static let funds: Amount = 100_000_000_000_000
+  package static let funds: Amount = 100_000_000_000_000
   static let idleOrders = 200
 
   public static func measure(
@@ -71,7 +70,7 @@ public struct Bench: Sendable {
     return try await Bench(options, devnet: devnet, progress: progress).measure()
   }
 
-  init(_ options: BenchOptions, devnet: Devnet?, progress: @escaping @Sendable (String) -> Void) async throws {
+  package init(_ options: BenchOptions, devnet: Devnet?, progress: @escaping @Sendable (String) -> Void) async throws {
     self.options = options
     self.devnet = devnet
     self.progress = progress
@@ -87,16 +86,10 @@ public struct Bench: Sendable {
 
   private func measure() async throws -> BenchReport {
     let chosen: Set<BenchPhase> = options.phases
-    var figures: BenchFigures = BenchFigures(
-      nodes: network.sockets.count, batchSize: options.batch, isSealed: options.isSealed)
+    var figures: BenchFigures = BenchFigures(batchSize: options.batch, isSealed: options.isSealed)
     if chosen.contains(.machine) {
       progress("measuring this machine")
       figures.machine = try await MachineLimits.measure(in: devnet?.layout.directory ?? "/tmp")
-    }
-    if chosen.contains(.signatures) {
-      progress("verifying signatures")
-      figures.signatures = try SignatureSpeed.measure()
-      figures.coin = try CoinSpeed.measure(nodes: figures.nodes)
     }
     var phases: BenchPhases = BenchPhases(self, traders: try await fundedTraders())
     let elections: ElectionWatch = try await ElectionWatch(sockets: network.sockets, progress: progress)
@@ -108,7 +101,6 @@ public struct Bench: Sendable {
     if chosen.contains(.held) { figures.held = try await phases.hold(rate: max(1, rate)) }
     if chosen.contains(.batch) { figures.batched = try await phases.saturate(size: options.batch) }
     if chosen.contains(.memory) { try await phases.fill(to: options.actions) }
-    if options.kills, let devnet { figures.kill = try await phases.kill(devnet, rate: max(1, rate / 2)) }
     figures.fallback = await elections.report()
     let check: BenchReport.Check = await check(phases)
     let memory: [BenchReport.Memory] = memory()
@@ -117,10 +109,9 @@ public struct Bench: Sendable {
     }
     return BenchReport(
       chainId: network.chain.hex, nodes: network.sockets.count, isSealed: options.isSealed, machine: figures.machine,
-      signatures: figures.signatures, coin: figures.coin,
       loads: figures.loads, reads: figures.reads, speculation: phases.speculation, check: check,
       actions: phases.actions,
-      memory: memory, kill: figures.kill, fallback: figures.fallback,
+      memory: memory, fallback: figures.fallback,
       lines: figures.lines(check, memory, actions: phases.actions) + phases.speculation.compactMap(\.line),
       warnings: phases.warnings)
   }
@@ -136,7 +127,7 @@ public struct Bench: Sendable {
   // MARK: Money
 
   /// One trader for each connection, or for each signer if their number is given.
-  func fundedTraders() async throws -> [BenchTrader] {
+  package func fundedTraders() async throws -> [BenchTrader] {
     let traders: [BenchTrader] = (0..<(options.signers ?? options.connections)).map {
       BenchTrader(seed: options.seed, number: $0, run: run)
     }
@@ -144,13 +135,13 @@ public struct Bench: Sendable {
     return traders
   }
 
-  static func key(at path: String, of role: String) throws -> SigningKey {
+  package static func key(at path: String, of role: String) throws -> SigningKey {
     try LoadedKeyFile(path: path).file.open { () throws(KeyError) in
       throw KeyError("the \(role)'s key is encrypted", hint: "bench needs a test network's unencrypted key")
     }
   }
 
-  func execute(_ actions: [Action], key: SigningKey) async throws {
+  package func execute(_ actions: [Action], key: SigningKey) async throws {
     let terms = NetworkTerms(chain: network.chain, underlyings: [])
     let signed = terms.sign(actions, key: key, lifetime: 60 * Duration64.second)
     let done = await NodeAPI(socket: network.sockets[0])
@@ -158,7 +149,7 @@ public struct Bench: Sendable {
     if let failure = done.failure { throw failure }
   }
 
-  func fund(_ accounts: [AccountID]) async throws {
+  package func fund(_ accounts: [AccountID]) async throws {
     progress("funding \(accounts.count) traders")
     let key = try Self.key(at: options.custodian, of: "custodian")
     // The house limits the sum of all deposits, so many thousands of signers share the money of one thousand.

@@ -4,18 +4,14 @@ import DevTools
 import Platform
 
 struct BenchFigures {
-  let nodes: Int
   let batchSize: Int
   let isSealed: Bool
   var machine: MachineLimits?
-  var signatures: SignatureSpeed?
-  var coin: CoinSpeed?
   var reads: BenchReport.Reads?
   var idle: BenchReport.Load?
   var saturated: BenchReport.Load?
   var held: BenchReport.Load?
   var batched: BenchReport.Load?
-  var kill: BenchReport.Kill?
   var fallback: BenchReport.Fallback?
 
   private typealias Line = BenchReport.Line
@@ -36,36 +32,17 @@ struct BenchFigures {
       let name: String = "largest anonymous memory of a node, after \(count(Double(actions))) actions"
       lines.append(Line(name, "\(most / 1_000_000) MB"))
     }
-    if let kill {
-      lines.append(time("stall after killing \(kill.node)", kill.stallMilliseconds))
-      lines.append(time("time until \(kill.node) votes after its restart", kill.votesAgainMilliseconds))
-      lines += losses(
-        "acknowledged transactions lost in the kill", kill.lost, of: kill.readAgain, pruned: kill.notCheckable)
-    }
     return lines + (reads?.lines ?? [])
   }
 
   private var limitLines: [Line] {
-    var lines: [Line] = []
-    if let machine {
-      lines.append(
-        Line(
-          "machine: libsodium verifications/s, one core (all \(machine.cores))",
-          "\(count(machine.verificationsPerSecond)) (\(count(machine.verificationsPerSecondAllCores)))"))
-      lines.append(Line("machine: durable commits/s of 100 records", count(machine.durableCommitsPerSecond)))
-    }
-    if let signatures {
-      for (keys, rate) in [("known", signatures.knownKeysPerSecond), ("unknown", signatures.unknownKeysPerSecond)] {
-        lines.append(
-          Line(
-            "verifications/s in batches of \(SignatureSpeed.batchSize), \(keys) keys (x libsodium)",
-            "\(count(rate)) (\(decimal(rate / signatures.libsodiumPerSecond)))"))
-      }
-    }
-    if let coin {
-      lines.append(time("coin of one election among \(coin.validators), per node", coin.electionMicroseconds / 1_000))
-    }
-    return lines
+    guard let machine else { return [] }
+    return [
+      Line(
+        "machine: libsodium verifications/s, one core (all \(machine.cores))",
+        "\(count(machine.verificationsPerSecond)) (\(count(machine.verificationsPerSecondAllCores)))"),
+      Line("machine: durable commits/s of 100 records", count(machine.durableCommitsPerSecond)),
+    ]
   }
 
   private var loadLines: [Line] {
@@ -77,12 +54,6 @@ struct BenchFigures {
         Line(
           isSealed ? "single-action envelopes/s" : "single-action transactions/s",
           count(saturated.transactionsPerSecond)))
-      if let machine, let signatures, !isSealed {
-        // If the cores did nothing but verify each signature once on every node.
-        let limit: Double = Double(machine.cores) * signatures.knownKeysPerSecond / Double(nodes)
-        let percent: Int = Int(100 * saturated.transactionsPerSecond / max(1, limit))
-        lines.append(Line("  share of the signature verification limit (\(count(limit))/s)", "\(percent) %"))
-      }
     }
     if let held {
       let rate: String = "\(count(held.transactionsPerSecond)) tx/s"

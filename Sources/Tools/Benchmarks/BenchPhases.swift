@@ -3,29 +3,29 @@
 import Clearing
 import DevTools
 import Platform
-import Primitives
+package import Primitives
 
-struct BenchPhases {
-  let network: BenchNetwork
-  let options: BenchOptions
+package struct BenchPhases {
+  package let network: BenchNetwork
+  package let options: BenchOptions
   /// Of the nodes under load, as far as they are known.
-  let processes: [Int32]
-  let progress: @Sendable (String) -> Void
+  package let processes: [Int32]
+  package let progress: @Sendable (String) -> Void
   /// When the benchmark started.
-  let began: Instant
-  var warnings: [String] = []
-  var acknowledged: [Acknowledgement] = []
+  package let began: Instant
+  package var warnings: [String] = []
+  package var acknowledged: [Acknowledgement] = []
   /// One for each connection.
   private var desks: [BenchDesk]
   /// Actions of all loads that became final.
-  private(set) var actions: Int = 0
+  package private(set) var actions: Int = 0
   private(set) var speculation: [BenchReport.Speculation] = []
 
   /// A saturating load gets this many times the transactions that its expected rate needs.
   private static let supplyFactor: Double = 2
   private static let attemptsMax: Int = 3
 
-  init(_ bench: Bench, traders: [BenchTrader]) {
+  package init(_ bench: Bench, traders: [BenchTrader]) {
     network = bench.network
     options = bench.options
     processes = bench.network.sockets.indices.compactMap { bench.devnet?.pid(of: $0) }
@@ -34,8 +34,8 @@ struct BenchPhases {
     desks = BenchDesk.seating(traders, at: options.signers == nil ? traders.count : options.connections)
   }
 
-  var accounts: [AccountID] { desks.flatMap(\.accounts) }
-  var audit: ReceiptAudit { ReceiptAudit(sockets: network.sockets, progress: progress) }
+  package var accounts: [AccountID] { desks.flatMap(\.accounts) }
+  package var audit: ReceiptAudit { ReceiptAudit(sockets: network.sockets, progress: progress) }
   private var secondsWithWarmup: Double { options.seconds + Double(Bench.warmup) / Double(Duration64.second) }
   /// Batches come from a quarter of the connections.
   private var batchDesks: Int { max(4, desks.count / 4) }
@@ -50,7 +50,7 @@ struct BenchPhases {
     return BenchReport.Load(name, outcome, since: began)
   }
 
-  mutating func hold(rate: Double) async throws -> BenchReport.Load {
+  package mutating func hold(rate: Double) async throws -> BenchReport.Load {
     let name: String = "held at \(Int(rate)) tx/s"
     let scripts: [LoadScript] = try await sign(rate * secondsWithWarmup * 1.5, spare: 20, seconds: options.seconds)
     let outcome: LoadOutcome = try await run(
@@ -60,7 +60,7 @@ struct BenchPhases {
 
   /// Transactions of `size` actions, as fast as the network takes them. A short trial tells how many to sign, and a load that
   /// uses them up is repeated with more.
-  mutating func saturate(size: Int) async throws -> BenchReport.Load {
+  package mutating func saturate(size: Int) async throws -> BenchReport.Load {
     let name: String = "saturated, \(size) action\(size == 1 ? "" : "s")"
     let count: Int = size == 1 ? desks.count : batchDesks
     let trial: [LoadScript] = try await sign(0, spare: 10, by: count, size: size, seconds: 0)
@@ -82,7 +82,7 @@ struct BenchPhases {
   }
 
   /// Leaves no order of these traders in the books.
-  mutating func cancelAll() async throws {
+  package mutating func cancelAll() async throws {
     _ = try await run("cancelling", try await sign(0, seconds: 0), .closed, seconds: 30)
   }
 
@@ -109,7 +109,7 @@ struct BenchPhases {
   }
 
   /// Signs `total` transactions among the first `count` connections, and `spare` more for each, on all cores.
-  mutating func sign(
+  package mutating func sign(
     _ total: Double, spare: Int = 0, by count: Int? = nil, size: Int = 1, seconds: Double
   ) async throws -> [LoadScript] {
     let signers: [BenchDesk] = Array(desks.prefix(count ?? desks.count))
@@ -134,7 +134,7 @@ struct BenchPhases {
   }
 
   /// Shows the name of a load now, and its replies as they come.
-  func reporter(_ name: String) -> @Sendable (Int) -> Void {
+  package func reporter(_ name: String) -> @Sendable (Int) -> Void {
     progress(name)
     return { [progress] replies in progress("\(name): \(HumanText.count(Int64(replies))) replies") }
   }
@@ -143,9 +143,11 @@ struct BenchPhases {
     _ name: String, _ scripts: [LoadScript], _ pacing: Pacing, seconds: Double, warmup: Int64 = 0,
     measuresThreads: Bool = false, speculates: Bool = false
   ) async throws -> LoadOutcome {
-    let plan: LoadPlan = LoadPlan(
+    var plan: LoadPlan = LoadPlan(
       endpoints: network.endpoints, scripts: scripts, pacing: pacing, seconds: seconds, warmup: warmup,
-      processes: processes, measuresThreads: measuresThreads, speculates: speculates)
+      processes: processes)
+    plan.measuresThreads = measuresThreads
+    plan.speculates = speculates
     let outcome: LoadOutcome = try await plan.run(progress: reporter(name))
     if let recording: SpeculationRecording = outcome.speculation { speculation.append(recording.summary(load: name)) }
     acknowledged += outcome.acknowledged

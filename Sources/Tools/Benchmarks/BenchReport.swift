@@ -3,9 +3,14 @@
 public import APIModel
 import DevTools
 public import Platform
-import Primitives
+package import Primitives
 
-public struct BenchReport: Codable, Sendable {
+/// The result of a benchmark, as JSON or as text.
+package protocol BenchResult: Encodable {
+  func render(style: Style) -> String
+}
+
+public struct BenchReport: BenchResult, Codable, Sendable {
   public struct Line: Codable, Sendable {
     public var name: String
     /// The result that a correctness check requires; empty for a measurement.
@@ -85,17 +90,6 @@ public struct BenchReport: Codable, Sendable {
     public var anonymousBytes: Int64
   }
 
-  public struct Kill: Codable, Sendable {
-    public var node: String
-    public var acknowledged: Int
-    public var readAgain: Int
-    public var lost: Int
-    public var notCheckable: Int
-    public var stallMilliseconds: Double
-    /// From its restart to a certificate with its vote; null if none came in time.
-    public var votesAgainMilliseconds: Double?
-  }
-
   public struct Fallback: Codable, Sendable {
     /// The validators had a coin key when the loads began.
     public var available: Bool
@@ -109,8 +103,6 @@ public struct BenchReport: Codable, Sendable {
   public var isSealed: Bool
   /// The results of phases that did not run are left out.
   public var machine: MachineLimits?
-  public var signatures: SignatureSpeed?
-  public var coin: CoinSpeed?
   public var loads: [Load]
   public var reads: Reads?
   public var speculation: [Speculation]
@@ -118,14 +110,13 @@ public struct BenchReport: Codable, Sendable {
   /// Actions that had executed when `memory` was read.
   public var actions: Int
   public var memory: [Memory]
-  public var kill: Kill?
   /// Left out for a release without the asynchronous fallback.
   public var fallback: Fallback?
   public var lines: [Line]
   public var warnings: [String]
 
   /// Nothing was lost and the states agree; speed is a matter of the machine.
-  public var isSound: Bool { check.lost == 0 && check.rootsEqual != false && (kill?.lost ?? 0) == 0 }
+  public var isSound: Bool { check.lost == 0 && check.rootsEqual != false }
 
   public func render(style: Style) -> String {
     let notes = warnings.map { style(.yellow, "note: \(printable($0))") + "\n" }.joined()
@@ -136,7 +127,7 @@ public struct BenchReport: Codable, Sendable {
 }
 
 extension BenchReport.Load {
-  init(_ name: String, _ outcome: LoadOutcome, since began: Instant) {
+  package init(_ name: String, _ outcome: LoadOutcome, since began: Instant) {
     self.init(
       name: name, startSeconds: Double(outcome.start - began) / Double(Duration64.second), seconds: outcome.seconds,
       transactionsPerSecond: outcome.finalsPerSecond, actionsPerSecond: Double(outcome.actions) / outcome.seconds,
@@ -183,12 +174,12 @@ extension BenchReport.Load {
 
 extension BenchReport.Line {
   /// A measurement that no result is required of.
-  init(_ name: String, _ measured: String) {
+  package init(_ name: String, _ measured: String) {
     self.init(name: name, asked: "", measured: measured, isMet: nil)
   }
 
   /// The measurements, with failed correctness checks in red.
-  static func table(_ lines: [BenchReport.Line]) -> TextTable {
+  package static func table(_ lines: [BenchReport.Line]) -> TextTable {
     var table = TextTable([.init("measurement"), .init("value", .right)])
     for line in lines { table.add([.init(line.name), .init(line.measured, line.isMet == false ? .red : .bold)]) }
     return table

@@ -1,28 +1,28 @@
 // Who trades in a benchmark, and what they sign: seeded accounts with money from the custodian, and orders around the
 // present marks.
 
-import APIModel
-import Clearing
-import Client
-import Platform
-import Primitives
-import Sodium
+package import APIModel
+package import Clearing
+package import Client
+package import Platform
+package import Primitives
+package import Sodium
 import Wire
 
 /// An instrument as the generator quotes it.
-struct BenchMarket: Sendable {
-  var id: InstrumentID
-  var mark: Price
-  var tick: Price
-  var lot: Quantity
+package struct BenchMarket: Sendable {
+  package var id: InstrumentID
+  package var mark: Price
+  package var tick: Price
+  package var lot: Quantity
 
   /// A price so many thousandths away from the mark, on the grid.
-  func price(_ perMille: Int64) -> Price { max(tick, (mark + mark / 1000 * perMille) / tick * tick) }
+  package func price(_ perMille: Int64) -> Price { max(tick, (mark + mark / 1000 * perMille) / tick * tick) }
 }
 
 extension BenchMarket {
   /// Nil unless the instrument is open and has a mark.
-  init?(_ entry: InstrumentDocument, _ underlyings: [UnderlyingTerms]) {
+  package init?(_ entry: InstrumentDocument, _ underlyings: [UnderlyingTerms]) {
     guard entry.state == "open", let id = InstrumentName.parse(entry.name, underlyings: underlyings),
       let mark = entry.markPrice.flatMap({ Decimal.parse($0, scale: Decimal.moneyScale) }),
       let tick = Decimal.parse(entry.tick, scale: Decimal.moneyScale), tick > 0,
@@ -33,9 +33,9 @@ extension BenchMarket {
 }
 
 /// One account, with the next number of everything that must not repeat.
-struct BenchTrader: Sendable {
+package struct BenchTrader: Sendable {
   /// What a single-action transaction does. The cycle is quote, quote, trade, cancel, cancel, so the book neither grows nor empties.
-  enum Step {
+  package enum Step {
     case quote, trade, cancel
 
     init(_ number: Int) {
@@ -47,16 +47,16 @@ struct BenchTrader: Sendable {
     }
   }
 
-  let key: SigningKey
+  package let key: SigningKey
   private var random: SeededRandom
   private var counter: UInt64 = 0
   private var clientID: UInt64
   /// Orders placed and not yet cancelled.
   private var open: [UInt64] = []
 
-  var account: AccountID { AccountID(key.publicKey) }
+  package var account: AccountID { AccountID(key.publicKey) }
 
-  init(seed: UInt64, number: Int, run: UInt64) {
+  package init(seed: UInt64, number: Int, run: UInt64) {
     var random = SeededRandom(seed: seed).stream(UInt64(1_000 + number))
     var bytes: [UInt8] = []
     for _ in 0..<4 { withUnsafeBytes(of: random.next().littleEndian) { bytes += $0 } }
@@ -68,7 +68,8 @@ struct BenchTrader: Sendable {
 
   /// Signs `count` transactions of `size` actions, for a load that lasts `seconds`. They follow one that cancels all of the
   /// account's orders, since the end of an earlier script may never have been sent.
-  mutating func script(of count: Int, size: Int, seconds: Double, on network: BenchNetwork) throws(CommandFailure)
+  package mutating func script(of count: Int, size: Int, seconds: Double, on network: BenchNetwork)
+    throws(CommandFailure)
     -> LoadScript
   {
     var script: LoadScript = LoadScript()
@@ -92,7 +93,7 @@ struct BenchTrader: Sendable {
   mutating func forgetOrders() { open.removeAll() }
 
   /// Nonces of one millisecond count up, so that none repeats.
-  mutating func sign(
+  package mutating func sign(
     _ actions: [Action], counting count: Int? = nil, on network: BenchNetwork, at time: Timestamp,
     into script: inout LoadScript
   ) throws(CommandFailure) {
@@ -107,7 +108,7 @@ struct BenchTrader: Sendable {
       transaction: bytes, hash: Blake2b.hash(bytes), actions: count ?? actions.count, isSealed: network.sealer != nil)
   }
 
-  mutating func single(_ step: Step, _ markets: [BenchMarket]) -> Action {
+  package mutating func single(_ step: Step, _ markets: [BenchMarket]) -> Action {
     switch step {
     case .quote: quote(markets)
     case .trade: cross(markets)
@@ -154,17 +155,17 @@ struct BenchTrader: Sendable {
 }
 
 /// What the benchmark signs for, read from the network.
-struct BenchNetwork: Sendable {
-  let sockets: [String]
-  let chain: Digest
-  let markets: [BenchMarket]
+package struct BenchNetwork: Sendable {
+  package let sockets: [String]
+  package let chain: Digest
+  package let markets: [BenchMarket]
   /// Nil unless orders are sealed.
   var sealer: BenchSealer?
   private static let marketsMax = 12
 
-  var endpoints: [LoadEndpoint] { sockets.map { .unix(path: $0) } }
+  package var endpoints: [LoadEndpoint] { sockets.map { .unix(path: $0) } }
 
-  init(sockets: [String]) async throws(CommandFailure) {
+  package init(sockets: [String]) async throws(CommandFailure) {
     self.sockets = sockets
     guard let first = sockets.first else {
       throw CommandFailure(.usage, "no node to benchmark: give --dir or --socket")
@@ -179,7 +180,7 @@ struct BenchNetwork: Sendable {
     }
   }
 
-  static func instruments(of api: NodeAPI) async throws(CommandFailure) -> [InstrumentDocument] {
+  package static func instruments(of api: NodeAPI) async throws(CommandFailure) -> [InstrumentDocument] {
     let document = try await api.read(RequestPath("instruments"), timeout: .seconds(5))
     guard let list = JSONText.parse(InstrumentsDocument.self, Array(JSONText.render(document).utf8)) else {
       throw NodeAPI.failure(.malformed("/v1/instruments"))

@@ -5,7 +5,7 @@ import Client
 import Platform
 import Primitives
 
-struct ElectionWatch {
+package struct ElectionWatch {
   private static let keyWait: Instant = Duration64.minute
 
   private let sockets: [String]
@@ -13,7 +13,7 @@ struct ElectionWatch {
   private var before: [FallbackDocument?]
 
   /// Waits for the coin key, whose generation would otherwise be measured with the first load.
-  init(sockets: [String], progress: (String) -> Void) async throws {
+  package init(sockets: [String], progress: (String) -> Void) async throws {
     self.sockets = sockets
     before = await Self.read(sockets)
     let deadline: Instant = Clock.monotonic + Self.keyWait
@@ -24,7 +24,7 @@ struct ElectionWatch {
     }
   }
 
-  var isKeyMissing: Bool { before.contains { $0?.reason == .generating } }
+  package var isKeyMissing: Bool { before.contains { $0?.reason == .generating } }
 
   /// Nil if no node reports on the fallback.
   func report() async -> BenchReport.Fallback? {

@@ -2,19 +2,21 @@
 
 import Primitives
 
-struct LatencySamples: Sendable {
-  private(set) var values: [Int64] = []
+package struct LatencySamples: Sendable {
+  package private(set) var values: [Int64] = []
   private var isSorted = true
 
-  var count: Int { values.count }
+  package init() {}
 
-  mutating func add(_ nanoseconds: Int64) {
+  package var count: Int { values.count }
+
+  package mutating func add(_ nanoseconds: Int64) {
     values.append(nanoseconds)
     isSorted = false
   }
 
   /// The smallest value that so many of a thousand are not above; nil without values.
-  mutating func percentile(_ perMille: Int) -> Int64? {
+  package mutating func percentile(_ perMille: Int) -> Int64? {
     if !isSorted {
       values.sort()
       isSorted = true
@@ -30,7 +32,7 @@ public struct LatencySummary: Codable, Sendable {
   public var p99Milliseconds: Double?
   public var p999Milliseconds: Double?
 
-  init(_ samples: LatencySamples) {
+  package init(_ samples: LatencySamples) {
     var samples = samples
     self.samples = samples.count
     p50Milliseconds = Self.milliseconds(samples.percentile(500))

@@ -2,9 +2,9 @@
 
 import Dispatch
 import Platform
-import Primitives
+package import Primitives
 
-enum Pacing: Sendable {
+package enum Pacing: Sendable {
   /// Closed loop: each connection sends as soon as it is answered.
   case closed
   /// Open loop: requests fall due at a fixed rate, whatever the answers. Latency counts from the time that a request was due,
@@ -16,7 +16,7 @@ enum Pacing: Sendable {
   case single(pause: Int64)
 
   /// When the request of this number falls due, after the start; `Instant.max` if there is none. Nil in a closed loop.
-  func due(_ number: Int) -> Instant? {
+  package func due(_ number: Int) -> Instant? {
     switch self {
     case .open(let rate): Int64(Double(number) / rate * Double(Duration64.second))
     case .scheduled(let times): number < times.count ? times[number] : .max
@@ -25,26 +25,38 @@ enum Pacing: Sendable {
   }
 }
 
-struct LoadPlan: Sendable {
+package struct LoadPlan: Sendable {
   /// The connections are spread over these in turn.
-  var endpoints: [LoadEndpoint]
+  package var endpoints: [LoadEndpoint]
   /// One for each connection.
-  var scripts: [LoadScript]
-  var pacing: Pacing
+  package var scripts: [LoadScript]
+  package var pacing: Pacing
   /// Length of the measured window. The run ends earlier if the scripts do.
-  var seconds: Double
+  package var seconds: Double
   /// Nanoseconds of load before the window.
-  var warmup: Int64 = 0
+  package var warmup: Int64
   /// Servers whose processor time is measured.
-  var processes: [Int32] = []
+  package var processes: [Int32]
   /// Whether that time is also measured for each of their threads. This holds up the generator as the window opens, so it suits
   /// only a load whose latency does not matter.
   var measuresThreads: Bool = false
   /// Whether a speculative reader listens to the first endpoint meanwhile.
   var speculates: Bool = false
 
+  package init(
+    endpoints: [LoadEndpoint], scripts: [LoadScript], pacing: Pacing, seconds: Double, warmup: Int64 = 0,
+    processes: [Int32] = []
+  ) {
+    self.endpoints = endpoints
+    self.scripts = scripts
+    self.pacing = pacing
+    self.seconds = seconds
+    self.warmup = warmup
+    self.processes = processes
+  }
+
   /// Runs the load on a thread of its own. `progress` gets the number of replies about once a second.
-  func run(progress: @escaping @Sendable (Int) -> Void) async throws -> LoadOutcome {
+  package func run(progress: @escaping @Sendable (Int) -> Void) async throws -> LoadOutcome {
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<LoadOutcome, any Error>) in
       DispatchQueue.global().async {
         do {
@@ -59,49 +71,49 @@ struct LoadPlan: Sendable {
 }
 
 /// A transaction that a node reported as final.
-struct Acknowledgement: Sendable {
-  var hash: Digest
-  var height: Height
-  var node: Int
-  var at: Instant
+package struct Acknowledgement: Sendable {
+  package var hash: Digest
+  package var height: Height
+  package var node: Int
+  package var at: Instant
 }
 
-struct LoadOutcome: Sendable {
+package struct LoadOutcome: Sendable {
   // Of the measured window.
-  var start: Instant = 0
-  var seconds: Double = 0
-  var finals: Int = 0
-  var actions: Int = 0
-  var latencies: LatencySamples = LatencySamples()
+  package var start: Instant = 0
+  package var seconds: Double = 0
+  package var finals: Int = 0
+  package var actions: Int = 0
+  package var latencies: LatencySamples = LatencySamples()
   /// Under `Pacing.scheduled`: each latency with its request's time in the schedule.
-  var answers: [(due: Instant, latency: Instant)] = []
+  package var answers: [(due: Instant, latency: Instant)] = []
   var generatorCores: Double = 0
-  var processCores: [Double] = []
+  package var processCores: [Double] = []
   /// By the threads' names, for all processes together.
   var threadCores: [String: Double] = [:]
 
   // Of the whole run.
   var allActions: Int = 0
-  var sent: Int = 0
+  package var sent: Int = 0
   var answered: Int = 0
   /// Due in an open loop, but no connection became free for them.
-  var unsent: Int = 0
-  var rejected: Int = 0
-  var refusedOrders: Int = 0
+  package var unsent: Int = 0
+  package var rejected: Int = 0
+  package var refusedOrders: Int = 0
   var unopened: Int = 0
-  var busy: Int = 0
-  var unknown: Int = 0
-  var failed: Int = 0
-  var lastFailure: Int = 0
-  var acknowledged: [Acknowledgement] = []
+  package var busy: Int = 0
+  package var unknown: Int = 0
+  package var failed: Int = 0
+  package var lastFailure: Int = 0
+  package var acknowledged: [Acknowledgement] = []
   /// Whether a connection of a closed loop reached the end of its script.
   var ranOut: Bool = false
   var speculation: SpeculationRecording?
 
-  var finalsPerSecond: Double { Double(finals) / seconds }
+  package var finalsPerSecond: Double { Double(finals) / seconds }
 
   /// What makes the figures doubtful.
-  func warnings(of name: String) -> [String] {
+  package func warnings(of name: String) -> [String] {
     var warnings: [String] = []
     if failed > 0 { warnings.append("\(name): replies with unexpected status, last \(lastFailure)") }
     if unopened > 0 { warnings.append("\(name): \(unopened) envelopes were never opened, and are not counted") }

@@ -22,14 +22,14 @@ enum LoadResult: Sendable {
 }
 
 /// The status line and headers of a reply.
-struct ReplyHead {
-  let status: Int
+package struct ReplyHead {
+  package let status: Int
   let bodyStart: Int
   /// Nil without a Content-Length.
   private(set) var bodyLength: Int?
 
   /// Nil until all of the head has arrived.
-  init?(_ bytes: UnsafeRawBufferPointer) {
+  package init?(_ bytes: UnsafeRawBufferPointer) {
     let lengthName: StaticString = "content-length:"
     var start: Int = 0
     while true {
@@ -68,7 +68,7 @@ extension LoadResult {
 
 extension UnsafeRawBufferPointer {
   /// The first offset of `needle`. The search skips to its byte at index `anchor`, which should be a rare one.
-  func find(_ needle: StaticString, from start: Int = 0, anchor: Int = 0) -> Int? {
+  package func find(_ needle: StaticString, from start: Int = 0, anchor: Int = 0) -> Int? {
     guard let base: UnsafeRawPointer = baseAddress else { return nil }
     let length: Int = needle.utf8CodeUnitCount
     var place: Int = start
@@ -98,7 +98,7 @@ extension UnsafeRawBufferPointer {
   }
 
   /// The decimal number at the offset, after any spaces; nil if there is none or it has over 18 digits.
-  func number(at start: Int) -> Int? {
+  package func number(at start: Int) -> Int? {
     var place: Int = start
     while place < count, self[place] == UInt8(ascii: " ") { place += 1 }
     var (value, digits): (Int, Int) = (0, 0)

@@ -1,8 +1,8 @@
 // The requests of one connection, encoded before the clock starts so that sending one costs a single system call.
 
-import Primitives
+package import Primitives
 
-struct LoadScript: Sendable {
+package struct LoadScript: Sendable {
   struct Request: Sendable {
     /// Where its HTTP message is in `bytes`.
     var range: Range<Int>
@@ -13,21 +13,23 @@ struct LoadScript: Sendable {
     var isSealed: Bool
   }
 
-  private(set) var bytes: [UInt8] = []
+  package private(set) var bytes: [UInt8] = []
   private(set) var requests: [Request] = []
   /// Whether the script starts again at its end. Only idempotent requests may repeat.
-  var repeats: Bool = false
+  package var repeats: Bool = false
 
-  mutating func add(transaction: [UInt8], hash: Digest, actions: Int, isSealed: Bool = false) {
+  package init() {}
+
+  package mutating func add(transaction: [UInt8], hash: Digest, actions: Int, isSealed: Bool = false) {
     let head: String =
       "POST /v1/transactions?wait=final HTTP/1.1\r\nHost: novation\r\nContent-Type: application/octet-stream\r\n"
       + "Content-Length: \(transaction.count)\r\n\r\n"
     add(head: head, body: transaction, hash: hash, actions: actions, isSealed: isSealed)
   }
 
-  mutating func add(get target: String) { add(head: "GET \(target) HTTP/1.1\r\nHost: novation\r\n\r\n") }
+  package mutating func add(get target: String) { add(head: "GET \(target) HTTP/1.1\r\nHost: novation\r\n\r\n") }
 
-  mutating func add(post target: String, json: String) {
+  package mutating func add(post target: String, json: String) {
     let head: String =
       "POST \(target) HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
       + "Content-Length: \(json.utf8.count)\r\n\r\n"

@@ -3,15 +3,15 @@
 
 import CPoll
 import Glibc
-import Platform
-import Primitives
+package import Platform
+package import Primitives
 
 /// Where a server listens.
-enum LoadEndpoint: Sendable, CustomStringConvertible {
+package enum LoadEndpoint: Sendable, CustomStringConvertible {
   case unix(path: String)
   case loopback(port: Int)
 
-  var description: String {
+  package var description: String {
     switch self {
     case .unix(let path): path
     case .loopback(let port): "127.0.0.1:\(port)"
@@ -48,11 +48,11 @@ enum LoadEndpoint: Sendable, CustomStringConvertible {
 }
 
 /// A connected stream socket. Writes block, which is harmless with one small request under way.
-final class LoadSocket {
-  private(set) var descriptor: Int32
+package final class LoadSocket {
+  package private(set) var descriptor: Int32
   private static let timeoutSeconds: Int = 5
 
-  init(to endpoint: LoadEndpoint) throws(CommandFailure) {
+  package init(to endpoint: LoadEndpoint) throws(CommandFailure) {
     let opened: Int32 = socket(endpoint.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     guard opened >= 0 else { throw .ofLastCall("cannot connect to \(endpoint)", code: .unreachable) }
     descriptor = opened
@@ -67,15 +67,15 @@ final class LoadSocket {
 
   deinit { close() }
 
-  var isOpen: Bool { descriptor >= 0 }
+  package var isOpen: Bool { descriptor >= 0 }
 
-  func close() {
+  package func close() {
     if isOpen { Glibc.close(descriptor) }
     descriptor = -1
   }
 
   /// False if the connection has ended.
-  func write(_ bytes: [UInt8], _ range: Range<Int>) -> Bool {
+  package func write(_ bytes: [UInt8], _ range: Range<Int>) -> Bool {
     bytes.withUnsafeBytes { (all: UnsafeRawBufferPointer) in
       guard let base: UnsafeRawPointer = all.baseAddress else { return true }
       var start: Int = range.lowerBound
@@ -89,7 +89,7 @@ final class LoadSocket {
   }
 
   /// The bytes that have arrived, in `buffer`; nil if the connection has ended or timed out.
-  func read(into buffer: UnsafeMutableRawBufferPointer) -> UnsafeRawBufferPointer? {
+  package func read(into buffer: UnsafeMutableRawBufferPointer) -> UnsafeRawBufferPointer? {
     while true {
       let count: Int = recv(descriptor, buffer.baseAddress, buffer.count, 0)
       if count > 0 { return UnsafeRawBufferPointer(rebasing: buffer[..<count]) }
@@ -99,14 +99,14 @@ final class LoadSocket {
 }
 
 /// Waits until sockets are readable or a time has come. A timerfd keeps the time, as epoll's own timeout counts milliseconds.
-final class LoadPoller {
+package final class LoadPoller {
   private let epoll: Int32 = cpoll_create()
   private let timer: Int32 = cpoll_timer_create()
   private let tokens: UnsafeMutablePointer<Int32> = .allocate(capacity: Int(CPOLL_READY_MAX))
   private var armedFor: Instant?
   private static let timerToken: Int = -1
 
-  init() throws(CommandFailure) { try watch(timer, as: Self.timerToken) }
+  package init() throws(CommandFailure) { try watch(timer, as: Self.timerToken) }
 
   deinit {
     tokens.deallocate()
@@ -115,12 +115,12 @@ final class LoadPoller {
   }
 
   /// Closing the descriptor ends the watch.
-  func watch(_ descriptor: Int32, as token: Int) throws(CommandFailure) {
+  package func watch(_ descriptor: Int32, as token: Int) throws(CommandFailure) {
     guard cpoll_watch(epoll, descriptor, Int32(token)) == 0 else { throw .ofLastCall("cannot poll a socket") }
   }
 
   /// Calls `readable` with the token of each socket that has bytes or has ended.
-  func wait(until time: Instant, readable: (Int) -> Void) {
+  package func wait(until time: Instant, readable: (Int) -> Void) {
     if armedFor != time { cpoll_timer_set(timer, time) }
     armedFor = time
     for place in 0..<Int(cpoll_wait(epoll, tokens)) where Int(tokens[place]) != Self.timerToken {

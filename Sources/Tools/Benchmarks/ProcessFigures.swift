@@ -4,12 +4,12 @@ import Glibc
 import Platform
 import Primitives
 
-enum ProcessFigures {
+package enum ProcessFigures {
   /// Resident bytes that no file backs; nil if the process is not there.
-  static func anonymousBytes(of pid: Int32) -> Int64? { statusBytes("RssAnon:", of: pid) }
+  package static func anonymousBytes(of pid: Int32) -> Int64? { statusBytes("RssAnon:", of: pid) }
 
   /// The most resident bytes that this process has had.
-  static var ownPeakBytes: Int64? { statusBytes("VmHWM:", of: getpid()) }
+  package static var ownPeakBytes: Int64? { statusBytes("VmHWM:", of: getpid()) }
 
   private static func statusBytes(_ field: String, of pid: Int32) -> Int64? {
     for line in text(of: "/proc/\(pid)/status").split(separator: "\n") where line.hasPrefix(field) {
@@ -19,7 +19,7 @@ enum ProcessFigures {
   }
 
   /// Processor time of a process, in nanoseconds; 0 if it is not there.
-  static func processorTime(of pid: Int32) -> Int64 { Clock.processTime(of: pid) }
+  package static func processorTime(of pid: Int32) -> Int64 { Clock.processTime(of: pid) }
 
   /// The name and the processor time in nanoseconds of each thread of a process, by the thread's id. Empty if the process is
   /// not there, or the kernel keeps no scheduling statistics.
@@ -40,21 +40,21 @@ enum ProcessFigures {
   }
 
   /// Processor time of the calling thread, in nanoseconds.
-  static var threadProcessorTime: Int64 { Clock.threadTime }
+  package static var threadProcessorTime: Int64 { Clock.threadTime }
 
   /// Processor time of this process, in nanoseconds.
   static var ownProcessorTime: Int64 { Clock.processTime(of: getpid()) }
 }
 
 /// The cores that this process and others have used on average since the meter was made.
-struct ProcessorMeter {
+package struct ProcessorMeter {
   private let began: Instant = Clock.monotonic
   private let own: Int64 = ProcessFigures.ownProcessorTime
   private let others: [(pid: Int32, time: Int64)]
 
-  init(_ processes: [Int32]) { others = processes.map { ($0, ProcessFigures.processorTime(of: $0)) } }
+  package init(_ processes: [Int32]) { others = processes.map { ($0, ProcessFigures.processorTime(of: $0)) } }
 
-  func cores() -> (own: Double, others: [Double]) {
+  package func cores() -> (own: Double, others: [Double]) {
     let elapsed: Double = Double(max(1, Clock.monotonic - began))
     return (
       Double(ProcessFigures.ownProcessorTime - own) / elapsed,

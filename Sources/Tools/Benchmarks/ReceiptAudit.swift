@@ -6,13 +6,13 @@ import Client
 import Platform
 import Primitives
 
-struct ReceiptAudit {
-  struct Tally {
+package struct ReceiptAudit {
+  package struct Tally {
     var found: Int = 0
-    var lost: Int = 0
-    var pruned: Int = 0
+    package var lost: Int = 0
+    package var pruned: Int = 0
 
-    var checked: Int { found + lost }
+    package var checked: Int { found + lost }
   }
 
   let sockets: [String]
@@ -24,13 +24,13 @@ struct ReceiptAudit {
   private static let patience: Int64 = 15 * Duration64.second
 
   /// An even spread of the list, and its end, which even a pruning node still has.
-  static func sample(of all: [Acknowledgement]) -> [Acknowledgement] {
+  package static func sample(of all: [Acknowledgement]) -> [Acknowledgement] {
     let older: Int = max(0, all.count - newestMax)
     let count: Int = min(older, spreadMax)
     return (0..<count).map { all[$0 * older / count] } + all[older...]
   }
 
-  func check(_ sample: [Acknowledgement]) async -> Tally {
+  package func check(_ sample: [Acknowledgement]) async -> Tally {
     let clients: [HTTPClient] = sockets.map { HTTPClient(socket: $0) }
     defer { for client in clients { client.close() } }
     let deadline: Instant = Clock.monotonic + Self.patience

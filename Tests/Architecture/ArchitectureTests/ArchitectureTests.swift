@@ -1,12 +1,12 @@
 import TestSupport
 import Testing
 
-/// Checks the rules of docs/contributing.md against the imports and the code in Sources.
+/// Checks the rules of docs/contributing.md against the imports and the code in Sources and Tests/Lab.
 @Suite struct ArchitectureTests {
   private static let engines = ["Trading", "Clearing", "Interchain", "Shards", "Books", "Execution"]
 
   @Test func everyFolderOfSourcesIsInTheManifestAndHasItsAreaInTests() {
-    #expect(Module.areas.first == "Base" && Module.folders(in: "Sources") == Module.areas.sorted())
+    #expect(Module.areas.first == "Base" && Module.folders(in: "Sources") == Module.productAreas.sorted())
     #expect(Module.all.map(\.name).filter { !Module.manifest.contains("\"\($0)\"") } == [])
     #expect(Set(Module.folders(in: "Tests/Unit")).isSubset(of: Module.areas))
   }
@@ -53,7 +53,13 @@ import Testing
   }
 
   @Test func reachFollowsIndirectImports() {
-    #expect(Module.reach(of: "novation").isSuperset(of: Self.engines + ["Reference", "NIOSSL", "CLMDB"]))
+    #expect(Module.reach(of: "novation").isSuperset(of: Self.engines + ["NIOSSL", "CLMDB"]))
+    #expect(Module.reach(of: "novation-lab").isSuperset(of: ["Reference", "Simulator"]))
+  }
+
+  @Test(arguments: ["Reference", "BlockSimulator"]) func theLaboratorysModelsAreCheckedAsCores(name: String) throws {
+    let module = try #require(Module.named(name))
+    #expect(module.isCore && !module.files.isEmpty)
   }
 
   /// What the suite must object to, it objects to; what only looks like it, it lets pass.
@@ -73,6 +79,7 @@ import Testing
     ]
     for text in allowed { #expect(violations(planting: text, in: "Ordering") == [], "\(text)") }
     #expect(violations(planting: "import Simulator", in: "Node").count == 1)
+    #expect(violations(planting: "import Reference", in: "CLI").count == 1)
     #expect(violations(planting: "import Platform", in: "Analytics").count == 1)
     #expect(violations(planting: "import Logging", in: "Analytics").count == 1)
     #expect(violations(planting: "import Logging; import Replica; let x = 0.5 as Double", in: "Node") == [])

@@ -1,13 +1,13 @@
 import Foundation
 import TestSupport
 
-/// A folder `Sources/<area>/<name>`, with what its files import.
+/// A folder `Sources/<area>/<name>` or `Tests/Lab/<name>`, with what its files import.
 struct Module {
-  /// In the order of the manifest.
-  static let areas = manifest.matches(of: /area\("(\w+)"\)/).map { String($0.1) }
-  static let all = folders(in: "Sources").flatMap { area in
-    folders(in: "Sources/\(area)").map { Module(area: area, name: $0) }
-  }
+  /// The areas of `Sources`, in the order of the manifest.
+  static let productAreas = manifest.matches(of: /area\("(\w+)"\)/).map { String($0.1) }
+  /// The laboratory comes last, so it may import the product, and the product may not import it.
+  static let areas = productAreas + ["Lab"]
+  static let all = areas.flatMap { area in folders(in: folder(of: area)).map { Module(area: area, name: $0) } }
   static let manifest = (try? String(contentsOfFile: PackageRoot.path("Package.swift"), encoding: .utf8)) ?? ""
 
   let area: String
@@ -16,7 +16,7 @@ struct Module {
   let imports: Set<String>
 
   private init(area: String, name: String) {
-    self.init(area: area, name: name, texts: PackageRoot.swiftFiles(under: "Sources/\(area)/\(name)"))
+    self.init(area: area, name: name, texts: PackageRoot.swiftFiles(under: "\(Self.folder(of: area))/\(name)"))
   }
 
   init(area: String, name: String, texts: [(path: String, text: String)]) {
@@ -40,6 +40,8 @@ struct Module {
     }
     return found
   }
+
+  private static func folder(of area: String) -> String { area == "Lab" ? "Tests/Lab" : "Sources/\(area)" }
 
   static func folders(in path: String) -> [String] {
     let names = try? FileManager.default.contentsOfDirectory(atPath: PackageRoot.path(path))

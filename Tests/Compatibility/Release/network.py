@@ -105,6 +105,11 @@ class Program:
         if processors := os.environ.get("NOVATION_PROCESSORS"):
             self.environment["NOVATION_PROCESSORS"] = processors
 
+    @property
+    def lab(self) -> "Program":
+        """The novation-lab beside it."""
+        return Program(self.path.with_name("novation-lab"), Path(self.environment["HOME"]))
+
     def attempt(self, *arguments: object, text: str = "", seconds: float = 120) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
             [str(self.path), *map(str, arguments)],

@@ -31,7 +31,7 @@ def build(executable: Path, folder: Path) -> None:
         send("bob", "private", "fund", 0, "--amount", 200_000)
         send("bob", "private", "admit", 0, "--client", "alice")
         send("alice", "private", "deposit", 0, "--amount", 50_000)
-        program.run("devnet", "trade", 0, "--dir", folder, "--wallets", folder / "wallets", "--count", 1)
+        program.lab.run("devnet", "trade", 0, "--dir", folder, "--wallets", folder / "wallets", "--count", 1)
         send("bob", "private", "prove", 0, "--wallet", folder / "wallets/bob")
         shard = ("--socket", folder / "shard0/node0/novation.sock")
         program.run("shard", "wait", *SHARD, "--until", "signed", "--socket", node.socket)

@@ -142,7 +142,9 @@ class ServiceSoak:
         for service in deployment.services:
             if service.name.startswith("signer"):
                 service.terminate()
-        forgery = deployment.program.ask("devnet", "forge", "--dir", anchor.folder, "--to", keys[0], "--amount", 10**6)
+        forgery = deployment.program.lab.ask(
+            "devnet", "forge", "--dir", anchor.folder, "--to", keys[0], "--amount", 10**6
+        )
         wait("the payouts", lambda: deployment.shard_status()["shard"]["state"] == "finished", 300, 2)
         for key in keys:
             anchor.ask("shard", "exit", *SHARD, "--from", deployment.archive, "--key", key)

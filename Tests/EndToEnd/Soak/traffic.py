@@ -144,7 +144,7 @@ class BookClient:
     def step(self) -> float:
         places = ("--dir", self._deployment.anchor.folder, "--wallets", self._deployment.wallets)
         seed = ("--seed", self._generator.randrange(1, 10**6))
-        done = self._deployment.program.attempt("devnet", "trade", 0, *places, "--count", 1, *seed, "--json")
+        done = self._deployment.program.lab.attempt("devnet", "trade", 0, *places, "--count", 1, *seed, "--json")
         for trade in json.loads(done.stdout or "{}").get("trades", []):
             quantity = Decimal(trade["quantity"])
             self._held[trade["instrument"]] = self._held.get(trade["instrument"], Decimal(0)) + quantity

@@ -4,7 +4,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 source "$PWD/Tests/EndToEnd/System/container.sh"
 prepare
-machine "$package"
+[ -x .build/novation-lab ] || refuse "no .build/novation-lab: run make lab first"
+machine "$package" .build/novation-lab
 failed() { inside journalctl --no-pager -n 80 -o short-iso -u 'novation*'; }
 boot "$root" --private-network
 inside dpkg -i "/packages/${package##*/}" >>"$log" 2>&1
@@ -85,7 +86,7 @@ inside systemctl stop novation-shard-sign@shard0
 inside bash -euo pipefail >>"$log" 2>&1 <<'END'
 rm -r /srv/net/shard0/signer0/archive
 cp -rL /var/lib/novation-shard-sign/shard0 /srv/net/shard0/signer0/archive
-novation devnet forge --dir /srv/net --to relayer --amount 1000
+/packages/novation-lab devnet forge --dir /srv/net --to relayer --amount 1000
 END
 is_reverted() { ask shard status --shard shard0 | grep -q '"closure" *: *"invalid"'; }
 until_true 90 is_reverted

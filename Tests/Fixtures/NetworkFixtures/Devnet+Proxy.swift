@@ -1,8 +1,8 @@
 // A network whose links go through `LinkProxy`.
 
-import Benchmarks
 import DevTools
 import Glibc
+import PeerProxy
 import Testing
 
 extension Devnet {

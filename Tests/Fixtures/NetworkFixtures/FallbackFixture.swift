@@ -1,9 +1,9 @@
-import Benchmarks
 import Clearing
 import Consensus
 import DevTools
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import TestSupport
 import Testing

@@ -13,7 +13,7 @@ extension RealEvaluationFixture {
 
   /// The devnets are made in the test's folder.
   func start(_ regime: String, _ more: [String] = []) throws -> Process {
-    try Program.process(
+    Laboratory.process(
       ["tune", "evaluate", "--real", "--model", folder.path("model"), "--fixed", Self.setting, "--runs", "2"]
         + ["--regime", regime, "--json"] + more, environment: ["TMPDIR=\(folder.directory)"])
   }

@@ -18,6 +18,7 @@ import Primitives
 import ServiceKit
 import Simulator
 import Sodium
+import Topologies
 import Verifier
 import Wire
 

@@ -118,10 +118,10 @@ extension SimulationOptions {
   /// The one command that runs this again, for options that a family made.
   public var command: String {
     if clients.count > 0, family != .elections {
-      return "novation simulate --seed \(seed) --operations \(clients.operations)"
+      return "novation-lab simulate --seed \(seed) --operations \(clients.operations)"
     }
     return
-      "novation simulate --seed \(seed) --validators \(validators) --duration \(requestedDuration / Duration64.second)"
+      "novation-lab simulate --seed \(seed) --validators \(validators) --duration \(requestedDuration / Duration64.second)"
       + (family == (isAsynchronous ? .calm : .swarm) ? "" : " --\(family.rawValue)")
       + (isAsynchronous && family != .elections ? " --asynchronous" : "")
       + (fallback.map { $0 ? " --fallback" : " --no-fallback" } ?? "")

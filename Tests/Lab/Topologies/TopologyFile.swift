@@ -1,4 +1,4 @@
-// Validators placed in regions, and how far apart these are: what `novation simulate --topology` forecasts from.
+// Validators placed in regions, and how far apart these are: what `novation-lab simulate --topology` forecasts from.
 //
 //     jitter = "1ms"            # optional, as are `within`, `sync` and `rate`
 //

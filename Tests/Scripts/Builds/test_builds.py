@@ -13,7 +13,7 @@ echo "$1" >>compiled
 folder=.build/builds/$1/release
 [ "$1" != release ] || folder=.build/release
 mkdir -p "$folder"
-clang -static -x c - -o "$folder/novation" <<<"int puts(const char *); int main() { puts(\"$1\"); }"
+clang -static -x c - -o "$folder/$3" <<<"int puts(const char *); int main() { puts(\"$1\"); }"
 """
 
 
@@ -41,6 +41,14 @@ class ExecutableTests(unittest.TestCase):
         self.assertEqual(self.build("quick"), ("quick", "release"))
         (self.root / "Sources/A.swift").write_text("changed")
         self.assertEqual(self.build("any"), ("quick", "quick"))
+
+    def test_the_laboratory_is_built_only_on_request_and_beside_the_executable(self) -> None:
+        self.build("any", "--lab")
+        self.assertEqual(subprocess.check_output([self.root / ".build/quick/novation-lab"]), b"quick\n")
+        self.build()
+        self.assertFalse((self.root / ".build/novation-lab").exists())
+        self.build("any", "--lab")
+        self.assertEqual(subprocess.check_output([self.root / ".build/novation-lab"]), b"release\n")
 
     def test_installing_compiles_only_when_the_optimised_executable_is_stale(self) -> None:
         self.build("quick")

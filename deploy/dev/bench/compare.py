@@ -67,7 +67,12 @@ def parse_options() -> argparse.Namespace:
         metavar="S",
         help="length of the loads that measure a ledger's growth, for a rough figure (default: 45 or 60)",
     )
-    parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
+    parser.add_argument(
+        "--new",
+        type=Path,
+        metavar="PATH",
+        help="use this executable, and the novation-lab beside it, instead of building the checkout",
+    )
     for system, release in table.RELEASES.items():
         meaning = f"use this executable instead of building {release}"
         parser.add_argument(f"--{system}", type=Path, metavar="PATH", help=meaning)
@@ -126,7 +131,7 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
             given = getattr(options, system)
             executables[system] = given.resolve() if given else provide("deploy/dev/release.sh", release)
     if not options.new:
-        subprocess.run([ROOT / "deploy/build.sh"], stdout=sys.stderr, check=True)
+        subprocess.run([ROOT / "deploy/build.sh", "release", "--lab"], stdout=sys.stderr, check=True)
     executables["new"] = options.new.resolve() if options.new else ROOT / ".build/novation"
     return executables
 

@@ -186,7 +186,7 @@ def show(profiles: dict[str, Profile]) -> None:
             f"p99 {report['p99Milliseconds']:.1f} ms, {counts['transactionExecuted'] / counts['block']:.1f} tx/block, "
             f"journal write {counts['journalSeconds'] / counts['journalWrite'] * 1e3:.2f} ms"
         )
-    print("\nFor Sources/Lab/Simulator/Costs/MeasuredCosts.swift, in nanoseconds:")
+    print("\nFor Tests/Lab/Simulator/Costs/MeasuredCosts.swift, in nanoseconds:")
     del prices["run"]
     for kind, price in prices.items():
         print(f"    .{kind}: {round(float(f'{price:.2g}')):_},")

@@ -47,25 +47,31 @@ def percentile_faults(report: Report) -> list[str]:
     return venue_faults(report) + [f"{count} cancels are too few for a p99" for count in counts if count < SAMPLES_MIN]
 
 
+def kill_faults(report: Report) -> list[str]:
+    return warnings(report) + ([] if report.get("rootsEqual") else ["the state roots could not be compared"])
+
+
 def warnings(report: Report) -> list[str]:
     return list(report.get("warnings", []))
 
 
 @dataclass(frozen=True)
 class Phase:
-    """One run of `novation bench`, and the figures in its report."""
+    """One run of `novation bench` or `novation-lab bench`, and the figures in its report."""
 
     title: str
     arguments: str
     figures: dict[str, Callable[[Report], float]]
-    # Whether it measures the process of `novation bench` itself, and not a network.
-    is_in_process: bool = False
-    # Why the figures of a report cannot be used, although `novation bench` succeeded.
+    # The command of `novation-lab bench` that takes the arguments; None for `novation bench`.
+    lab: str | None = None
+    # Only for a phase that measures its own process, and not a network: the arguments of a release's `novation bench`.
+    released: str | None = None
+    # Why the figures of a report cannot be used, although the command succeeded.
     faults: Callable[[Report], list[str]] = report_faults
 
     def runner(self, system: str) -> str:
         """The system whose executable runs this phase."""
-        return system if self.is_in_process else "new"
+        return "new" if self.released is None else system
 
 
 def member(*path: str | int, scale: float = 1) -> Callable[[Report], float]:
@@ -139,13 +145,15 @@ FOUR: Network = Network(
     (
         Phase(
             "signatures",
-            "--only signatures",
+            "",
             {
                 "libsodium": signatures("libsodium"),
                 "known": signatures("knownKeys"),
                 "unknown": signatures("unknownKeys"),
             },
-            is_in_process=True,
+            lab="signatures",
+            released="--only signatures",
+            faults=warnings,
         ),
         Phase("local reads", "--only reads", {"reads": reads_per_core}),
         Phase(
@@ -194,9 +202,11 @@ KILLED: Network = Network(
     "",
     (
         Phase(
-            "200 tx/s",
-            "--only held --rate 200 --kill",
+            "100 tx/s",
+            "--rate 100",
             {"killStall": member("kill", "stallMilliseconds")},
+            lab="kill",
+            faults=kill_faults,
         ),
     ),
 )
@@ -206,12 +216,13 @@ BESIEGED: Network = Network(
     (
         Phase(
             "200 tx/s",
-            "--siege",
+            "",
             {
                 f"{name}{percentile.upper()}": member("phases", place, "load", "latency", f"{percentile}Milliseconds")
                 for name, place in (("unattacked", 0), ("attacked", 2))
                 for percentile in ("p50", "p99")
             },
+            lab="siege",
             faults=warnings,
         ),
     ),
@@ -259,7 +270,7 @@ def venue(
     figures: dict[str, Callable[[Report], float]],
     faults: Callable[[Report], list[str]] = venue_faults,
 ) -> Network:
-    phase = Phase(phases, f"--venue --only {phases}", figures, faults=faults)
+    phase = Phase(phases, f"--only {phases}", figures, lab="venue", faults=faults)
     return Network(title, "--observers 1 --trading", (phase,))
 
 
@@ -314,12 +325,13 @@ BATCHES: Network = Network(
     (
         Phase(
             "finality",
-            "--private --batches 8",
+            "--batches 8",
             {
                 f"{percentile}{name}": member("finality", windows, f"{percentile}Milliseconds")
                 for name, windows in (("Books", "withBatches"), ("Quiet", "withoutBatches"))
                 for percentile in ("p50", "p99")
             },
+            lab="private",
             faults=warnings,
         ),
     ),
@@ -330,26 +342,28 @@ ANCHOR: Network = Network(
     (
         Phase(
             "following",
-            "--shard --only follow",
+            "--only follow",
             {
                 f"shard.{name}{figure.capitalize()}": member("following", place, key)
                 for name, place in (("single", 0), ("batch", 1))
                 for figure, key in (("span", "seconds"), ("execute", "executeSeconds"), ("follow", "followSeconds"))
             },
+            lab="shard",
             faults=warnings,
         ),
         Phase(
             "the largest replay",
-            "--shard --only replay",
+            "--only replay",
             {
                 "shard.replaySeconds": member("replay", "seconds"),
                 "shard.replayGap": member("replay", "anchorLongestGapMilliseconds"),
             },
+            lab="shard",
             faults=warnings,
         ),
     ),
 )
-# It needs a second devnet. `novation bench` fails unless every packet arrives exactly once.
+# It needs a second devnet. The command fails unless every packet arrives exactly once.
 LINK: Phase = Phase(
     "link",
     "--rate 500",
@@ -359,12 +373,13 @@ LINK: Phase = Phase(
         "link.loadedP50": member("load", "latency", "p50Milliseconds"),
         "link.loadedP99": member("load", "latency", "p99Milliseconds"),
     },
+    lab="link",
     faults=warnings,
 )
 # These two need no devnet, and run while there is none.
 PROOFS: Phase = Phase(
     "private books, proofs",
-    "--private --clients 32",
+    "--clients 32",
     {
         "verifyUnits": member("rangeProof", "verifyUnits"),
         "proveUnits": member("rangeProof", "proveUnits"),
@@ -372,17 +387,18 @@ PROOFS: Phase = Phase(
         "bookProve": member("books", 0, "proveSeconds"),
         "bookMemory": member("books", 0, "peakBytes", scale=1e-6),
     },
-    is_in_process=True,
+    lab="private",
+    released="--private --clients 32",
     faults=warnings,
 )
 STRESS: Phase = Phase(
     "stress test",
-    "--stress 100000",
+    "--accounts 100000",
     {
         "stressSeconds": member("totalNanoseconds", scale=1e-9),
         "stressLoopSeconds": member("snapshotNanoseconds", scale=1e-9),
     },
-    is_in_process=True,
+    lab="stress",
     faults=warnings,
 )
 

@@ -1,4 +1,4 @@
-"""Turns runs of `novation bench` and of the scripts into samples. The checkout generates the loads of every system."""
+"""Turns runs of the benchmarks and of the scripts into samples. The checkout generates the loads of every system."""
 
 import contextlib
 import json
@@ -29,6 +29,8 @@ SCRUB_PAIRS: int = 10
 COMMIT_SECONDS: float = 2
 # The systems that have every feature.
 CURRENT: tuple[str, ...] = ("new", "previous", "fourth")
+# The commands of `novation-lab bench` that take --seconds.
+TIMED: tuple[str, ...] = ("etcd", "link", "siege", "venue")
 
 
 @dataclass
@@ -179,7 +181,7 @@ class Session:
             return
         say("  new, two linked networks")
         with self.devnet() as source, self.devnet() as target:
-            figures = self.run_phase(loads.LINK, "two networks", "new", f"--dir={source}", f"--link={target}")
+            figures = self.run_phase(loads.LINK, "two networks", "new", f"--dir={source}", f"--peer={target}")
         self.record(loads.LINK.title, "new", figures)
 
     def measure_replacement(self, case: replacement.Case) -> None:
@@ -223,7 +225,7 @@ class Session:
             return
         say("  etcd, 3 members")
         with systems.etcd(self.executables["etcd"], self.directory) as ports:
-            report = self.bench("etcd", "new", loads.load_faults, *(f"--etcd={port}" for port in ports))
+            report = self.bench("etcd", "new", loads.load_faults, *(f"--port={port}" for port in ports), lab="etcd")
         self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
 
     def measure_growth(self, growth: Growth, system: str) -> None:
@@ -261,14 +263,28 @@ class Session:
         return systems.devnet(self.executables["new"], self.directory)
 
     def run_phase(self, phase: Phase, where: str, system: str, *arguments: str) -> dict[str, float]:
-        words = [*arguments, *phase.arguments.split()]
-        report = self.bench(f"{system}, {where}, {phase.title}", phase.runner(system), phase.faults, *words)
+        name, runner = f"{system}, {where}, {phase.title}", phase.runner(system)
+        if phase.released is None:
+            report = self.bench(name, runner, phase.faults, *arguments, *phase.arguments.split(), lab=phase.lab)
+        elif runner == "new":
+            report = self.bench(name, runner, phase.faults, *phase.arguments.split(), lab=phase.lab)
+        else:
+            report = self.bench(name, runner, phase.faults, *arguments, *phase.released.split())
         return {figure: read(report) for figure, read in phase.figures.items()}
 
-    def bench(self, name: str, runner: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
-        length = [] if any(word.startswith("--seconds") for word in arguments) else [f"--seconds={self.seconds}"]
-        command = [str(self.executables[runner]), "bench", "--json", *length, *arguments]
-        report: Report = json.loads(systems.run(command, 900))
+    def bench(
+        self, name: str, runner: str, faults: Callable[[Report], list[str]], *arguments: str, lab: str | None = None
+    ) -> Report:
+        """Runs `novation bench`, or the command `lab` of `novation-lab bench`."""
+        words = ["--json", *arguments]
+        if lab in (None, *TIMED) and not any(word.startswith("--seconds") for word in arguments):
+            words.append(f"--seconds={self.seconds}")
+        executable = self.executables[runner]
+        if lab is None:
+            output = systems.run([executable, "bench", *words], 900)
+        else:
+            output = systems.run_lab(executable, ["bench", lab, *words], 900)
+        report: Report = json.loads(output)
         self.reports.append({"run": name, "report": report})
         if elections := report.get("fallback", {}).get("elections"):
             say(f"    the validators held {elections} elections")

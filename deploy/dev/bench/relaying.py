@@ -20,7 +20,8 @@ def linked(executable: Path, directory: Path, parent: Path, is_relayed: bool) ->
     """Links the devnet to a new one of one validator. If `is_relayed`, both clients run until the end."""
     with systems.devnet(executable, parent, "--validators=1") as peer, contextlib.ExitStack() as clients:
         # The benchmark of a link opens one, and leaves it open.
-        systems.run([executable, "bench", f"--dir={directory}", f"--link={peer}", "--rate=1", "--seconds=1"], 120)
+        words = ["bench", "link", f"--dir={directory}", f"--peer={peer}", "--rate=1", "--seconds=1"]
+        systems.run_lab(executable, words, 120)
         if is_relayed:
             clients.enter_context(relayer(executable, directory, peer))
             clients.enter_context(proof_reader(directory))

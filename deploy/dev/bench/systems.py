@@ -35,6 +35,11 @@ def say(text: str) -> None:
     print(text, file=sys.stderr, flush=True)
 
 
+def run_lab(executable: Path, arguments: Sequence[str], seconds: float) -> str:
+    """The output of the novation-lab that lies beside an executable, and starts its nodes and services from it."""
+    return run([executable.with_name("novation-lab"), *arguments], seconds, {"NOVATION_EXECUTABLE": str(executable)})
+
+
 def run(command: Sequence[str | Path], seconds: float, variables: Mapping[str, str] | None = None) -> str:
     """The output of a command that has to succeed in time. Shows a sign of life every ten seconds."""
     name = " ".join(map(str, command))

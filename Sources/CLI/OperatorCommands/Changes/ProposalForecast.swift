@@ -1,170 +1,137 @@
 // `novation validator propose --dry-run`: what a change would mean for quorums, finality and reliability.
 
-import Clearing
-import CommandKit
+import APIModel
 import Consensus
 import Governance
 import Platform
 import Primitives
-import Simulator
+import Reliability
 
-/// The set before and after a change. Finality is forecast by the nodes' own replicas over the round trips that the validators
-/// measure between them, with those down that the asked node does not reach.
-struct ProposalForecast {
+/// The set before and after a change. Finality comes from the forecaster that every validator runs, given the round trips
+/// that the validators measure. Those that the asked node does not reach count as down.
+struct ProposalForecast: Encodable {
   struct Outlook {
-    var name: String
-    var rules: VoteRules
-    /// Nil where nothing was measured, or there are too many to simulate.
-    var scenario: Forecast.Scenario?
+    let rules: VoteRules
+    /// Nil where nothing was measured, or there are too many validators.
+    fileprivate var finality: Finality?
   }
 
-  static let horizons: [Instant] = [100, 250, 500].map { $0 * Duration64.millisecond }
-
-  let outlooks: [Outlook]
+  let now: Outlook
+  let after: Outlook
   /// How the forecast came about, or why there is none.
   let remark: String
+  private let approvals: Int
 
-  /// - Parameters:
-  ///   - document: `/v1/validators`.
-  ///   - latency: one way from everybody to a new validator; the median of the others where it is not given.
-  init(_ change: ValidatorChange, _ document: JSONValue, latency: Instant?) async {
-    let present = document["validators"]?.array ?? []
-    var (leaver, joiner): (Int?, String?) = (nil, nil)
+  /// - Parameter latency: one way from everybody to a new validator; the median of the others where it is not given.
+  init(_ change: ValidatorChange, _ document: ValidatorsDocument, latency: Instant?) {
+    let present = MeasuredSet(document.validators)
+    let median = present.medianRoundTrip
+    var future = present
+    var joiner: String?
     switch change {
-    case .remove(let key): leaver = present.firstIndex { $0.text("publicKey") == key.hex }
+    case .remove(let key): future.remove(key)
     case .add(let new): joiner = new.name
     case .replace(let key, let new):
-      (leaver, joiner) = (present.firstIndex { $0.text("publicKey") == key.hex }, new.name)
+      future.remove(key)
+      joiner = new.name
     case .replaceKey, .replaceKeyAndAddress, .address, .data, .upgrade, .parameter, .market, .operatorKey,
       .attestationKey:
       break
     }
-    let after = present.count + (joiner == nil ? 0 : 1) - (leaver == nil ? 0 : 1)
-    let (scenarios, remark) = await Self.simulate(present, without: leaver, with: joiner, at: latency)
-    self.remark = remark
-    outlooks = [("now", present.count, 0), ("after", after, 1)].map { name, count, place in
-      Outlook(
-        name: name, rules: VoteRules(n: max(1, count)),
-        scenario: scenarios.indices.contains(place) ? scenarios[place] : nil)
+    // Both forecasts are for the same validator, so that they differ only by the change.
+    let gateway = future.gateway
+    // The forecaster takes any longer time for a minute anyway.
+    let distance = min(latency ?? (median ?? 0) / 2, Duration64.minute)
+    if let joiner { future.add(joiner, roundTrip: 2 * distance) }
+
+    var now = Outlook(rules: VoteRules(n: max(1, present.count)))
+    var after = Outlook(rules: VoteRules(n: max(1, future.count)))
+    if max(present.count, future.count) > FinalityForecast.validatorsMax {
+      remark = "Finality is forecast for at most \(FinalityForecast.validatorsMax) validators."
+    } else if median != nil, let gateway {
+      now.finality = present.forecast(at: gateway).map(Finality.init)
+      after.finality = future.forecast(at: gateway).map(Finality.init)
+      var remarks = [
+        "Finality is forecast for orders sent to \(printable(gateway)), from the round trips that the validators measure."
+      ]
+      if present.downCount > 0 {
+        remarks.append("The forecast assumes that the \(present.downCount) now down stay down.")
+      }
+      if let joiner { remarks.append(Self.assumption(about: joiner, distance: distance, isGiven: latency != nil)) }
+      remark = remarks.joined(separator: " ")
+    } else {
+      remark = "No finality forecast: this node has no round-trip times between validators yet. Try a validator's node."
     }
+    self.now = now
+    self.after = after
+    approvals = now.rules.quorum
   }
 
-  /// Before and after the change, or nothing; and what to say of it.
-  private static func simulate(
-    _ present: [JSONValue], without leaver: Int?, with joiner: String?, at latency: Instant?
-  ) async -> ([Forecast.Scenario], String) {
-    guard present.count < Topology.validatorsMax else {
-      return ([], "Finality is forecast for at most \(Topology.validatorsMax) validators.")
-    }
-    let staying = present.indices.filter { $0 != leaver }
-    guard let now = topology(of: present), let median = now.medianDistance,
-      var then = topology(of: staying.map { present[$0] }, without: leaver)
-    else {
-      return (
-        [], "No finality forecast: this node has no round-trip times between validators yet. Try a validator's node."
-      )
-    }
-    let isDown = present.map { $0.text("health") == "disconnected" }
-    var remarks = ["Finality is forecast from the round trips that the validators measure."]
-    if isDown.contains(true) {
-      remarks.append("The forecast assumes that the \(isDown.count { $0 }) now down stay down.")
-    }
-    if let joiner {
-      then.add(joiner, at: latency ?? median)
-      let taken = Forecast.milliseconds(latency ?? median)
-      remarks.append(
-        latency == nil
-          ? """
-          \(printable(joiner)) has not been measured, so the median of \(taken) ms one way is assumed; override \
-          it with --latency.
-          """
-          : "\(printable(joiner)) is assumed to be \(taken) ms away, one way.")
-    }
-    var networks = [TimedSimulation.Network(topology: now, absent: Set(present.indices.filter { isDown[$0] }))]
-    if leaver != nil || joiner != nil {
-      networks.append(.init(topology: then, absent: Set(staying.indices.filter { isDown[staying[$0]] })))
-    }
-    guard let result = await TimedSimulation.run(networks) else {
-      let limit = HumanText.duration(TimedSimulation.limit)
-      return (
-        [], "No finality forecast: this host did not finish the simulation in \(limit). Try when it is less busy."
-      )
-    }
-    if !result.isComplete {
-      remarks.append(
-        "This host had time to simulate only \(HumanText.duration(result.duration)), so the figures are rough.")
-    }
-    let scenarios = networks.count == 1 ? result.scenarios + result.scenarios : result.scenarios
-    return (scenarios, remarks.joined(separator: " "))
+  private static func assumption(about joiner: String, distance: Instant, isGiven: Bool) -> String {
+    let taken = oneDecimal(Double(distance) / Double(Duration64.millisecond))
+    if isGiven { return "\(printable(joiner)) is assumed to be \(taken) ms away, one way." }
+    return """
+      \(printable(joiner)) has not been measured, so the median of \(taken) ms one way is assumed; override it with \
+      --latency.
+      """
   }
-
-  /// `leaver`: whose column the rows still have.
-  private static func topology(of validators: [JSONValue], without leaver: Int? = nil) -> Topology? {
-    let rows = validators.map { validator in
-      var row = (validator["pathsMilliseconds"]?.array ?? []).map { $0.milliseconds }
-      if let leaver, row.indices.contains(leaver) { row.remove(at: leaver) }
-      return row
-    }
-    return Topology(of: validators.map { $0.text("name") }, roundTrips: rows)
-  }
-
-  // MARK: Output
 
   var table: TextTable {
     var columns: [TextTable.Column] = [.init("SET")]
     columns += ["VALIDATORS", "FAULTY", "SLOW", "QUORUM", "FAST QUORUM"].map { .init($0, .right) }
     columns += ["P50", "P99"].map { .init($0, .decimal) }
-    columns += Self.horizons.map { .init("DSR(\(Forecast.milliseconds($0)) ms)", .decimal) }
+    columns += Finality.deadlinesMilliseconds.map { .init("DSR(\($0) ms)", .decimal) }
     var table = TextTable(columns)
-    for outlook in outlooks {
+    for (name, outlook) in [("now", now), ("after", after)] {
       let rules = outlook.rules
-      var cells = [outlook.name]
-      cells += [rules.n, rules.f, rules.p, rules.quorum, rules.fastQuorum].map { String($0) }
-      if let scenario = outlook.scenario {
-        for share in [500, 990] {
-          cells.append(scenario.report.latency(perMille: share).map { Forecast.milliseconds($0) + " ms" } ?? "none")
-        }
-        cells += Self.horizons.map { Forecast.percent(scenario.reliability(within: $0)) }
-      }
+      var cells = [name] + [rules.n, rules.f, rules.p, rules.quorum, rules.fastQuorum].map { String($0) }
+      cells += outlook.finality?.cells ?? []
       while cells.count < columns.count { cells.append("") }
       table.add(cells.map { TextTable.Cell($0) })
     }
     return table
   }
+}
 
-  var document: JSONValue {
-    var document: [String: JSONValue] = ["remark": .string(remark)]
-    if let now = outlooks.first { document["approvals"] = .integer(Int64(now.rules.quorum)) }
-    for outlook in outlooks {
-      let rules = outlook.rules
-      var set: [String: JSONValue] = [
-        "validators": .integer(Int64(rules.n)), "faulty": .integer(Int64(rules.f)), "slow": .integer(Int64(rules.p)),
-        "quorum": .integer(Int64(rules.quorum)), "fastQuorum": .integer(Int64(rules.fastQuorum)),
-      ]
-      if let scenario = outlook.scenario {
-        for (name, share) in [("p50Milliseconds", 500), ("p99Milliseconds", 990)] {
-          let time = scenario.report.latency(perMille: share)
-          set[name] = time.map { JSONValue.number(Double($0 / 1000) / 1000) } ?? JSONValue.null
-        }
-        var reliability: [String: JSONValue] = [:]
-        for time in Self.horizons {
-          reliability[Forecast.milliseconds(time)] = .number(scenario.reliability(within: time))
-        }
-        set["reliability"] = .object(reliability)
-      }
-      document[outlook.name] = .object(set)
-    }
-    return .object(document)
+extension ProposalForecast.Outlook: Encodable {
+  private enum CodingKeys: CodingKey { case validators, faulty, slow, quorum, fastQuorum }
+
+  func encode(to encoder: any Encoder) throws {
+    var container = encoder.container(keyedBy: CodingKeys.self)
+    try container.encode(rules.n, forKey: .validators)
+    try container.encode(rules.f, forKey: .faulty)
+    try container.encode(rules.p, forKey: .slow)
+    try container.encode(rules.quorum, forKey: .quorum)
+    try container.encode(rules.fastQuorum, forKey: .fastQuorum)
+    try finality?.encode(to: encoder)
   }
 }
 
-extension JSONValue {
-  /// A time that is written in milliseconds, in nanoseconds; nil where there is none.
-  fileprivate var milliseconds: Instant? {
-    switch self {
-    case .decimal(let value) where value.double > 0 && value.double < 1e9: Instant(value.double * 1e6)
-    case .integer(let value) where value > 0 && value < 1_000_000_000: value * Duration64.millisecond
-    default: nil
+private struct Finality: Encodable {
+  static let deadlinesMilliseconds: [Int64] = [100, 250, 500]
+
+  /// Null if that share of the orders never becomes final.
+  @Nullable private var p50Milliseconds: Double?
+  @Nullable private var p99Milliseconds: Double?
+  /// DSR(T) from 0 to 1, by T in milliseconds.
+  private var reliability: [String: Double] = [:]
+
+  init(_ forecast: FinalityForecast) {
+    // Nil without a quorum.
+    let latency = forecast.now?.latency
+    p50Milliseconds = latency?.quantile(perMille: 500).map(Self.milliseconds)
+    p99Milliseconds = latency?.quantile(perMille: 990).map(Self.milliseconds)
+    for deadline in Self.deadlinesMilliseconds {
+      reliability[String(deadline)] = Double(latency?.share(within: deadline * Duration64.millisecond) ?? 0) / 1e6
     }
   }
+
+  var cells: [String] {
+    let times = [p50Milliseconds, p99Milliseconds].map { time in time.map { oneDecimal($0) + " ms" } ?? "none" }
+    return times + Self.deadlinesMilliseconds.map { oneDecimal(100 * reliability[String($0), default: 0]) + " %" }
+  }
+
+  private static func milliseconds(_ time: Instant) -> Double { Double(time / Duration64.microsecond) / 1_000 }
 }
+
+private func oneDecimal(_ value: Double) -> String { String((value * 10).rounded() / 10) }

@@ -77,7 +77,7 @@ struct ProposalOptions: ParsableArguments {
   func propose(_ change: ValidatorChange, _ document: ValidatorsDocument, needsNode: Bool = false) async throws {
     var step = try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing, withImpact: dryRun)
     step.acceptsRisk = risk.isAccepted
-    if dryRun { return change.market == nil ? await forecast(change, document, step) : try step.rehearse() }
+    if dryRun { return change.market == nil ? forecast(change, document, step) : try step.rehearse() }
     try await prepare(&step, of: change, needsNode: needsNode)
     // Another operator's proposal may have come during that wait.
     if let id = step.equalChange {
@@ -104,15 +104,15 @@ struct ProposalOptions: ParsableArguments {
     try await step.waitUntilSafe()
   }
 
-  private func forecast(_ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep) async {
+  private func forecast(_ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep) {
     step.show()
-    let forecast = await ProposalForecast(change, .object(JSONValue.members(of: document)), latency: latency?.value)
+    let forecast = ProposalForecast(change, document, latency: latency?.value)
     if signing.submit.json.json {
-      let document = JSONValue.members(of: step.rehearsal).merging(JSONValue.members(of: forecast.document)) { $1 }
+      let document = JSONValue.members(of: step.rehearsal).merging(JSONValue.members(of: forecast)) { $1 }
       return Terminal.output.line(JSONText.render(JSONValue.object(document)))
     }
     Terminal.output.write(forecast.table.render(style: Terminal.output.style))
-    let rules = forecast.outlooks[0].rules
+    let rules = forecast.now.rules
     let approvals =
       rules.n == 1 ? "The proposal alone decides it" : "\(rules.quorum) of \(rules.n) validators must approve"
     Terminal.output.line("\(approvals); nothing was sent.")

@@ -15,7 +15,7 @@ struct DevnetCommand: AsyncParsableCommand {
       observerK/ directory for each validator or observer, with its configuration, socket, process ID, log and \
       ledger. Each shardK/ is a devnet of its own, and also has a directory for each service.
       """,
-    subcommands: [Up.self, Down.self, Status.self, Restart.self, Forge.self, Trade.self, Overdraw.self])
+    subcommands: [Up.self, Down.self, Status.self, Restart.self])
 
   struct Directory: ParsableArguments {
     @Option(help: "Directory of the network.") var dir: String

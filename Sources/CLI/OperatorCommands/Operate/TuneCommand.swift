@@ -7,13 +7,13 @@ import Platform
 
 struct TuneCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "tune", abstract: "Inspect, train and evaluate learned consensus settings.",
+    commandName: "tune", abstract: "Inspect learned consensus settings.",
     discussion: """
       With consensus.tuning = "learned", a validator chooses its timeout, batching and pacing each second from the \
       load, network and market volatility that it measures. With "online", it learns the best choice from its own \
       finality. The choice affects speed, never safety.
       """,
-    subcommands: [Status.self, TuneTrainCommand.self, TuneEvaluateCommand.self])
+    subcommands: [Status.self])
 
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

@@ -16,7 +16,7 @@ struct ReliabilityCommand: AsyncParsableCommand {
       from link measurements, the effect of losing validators, and how few operators or hosts could halt the network. \
       The last 8,192 transactions that the node accepted are reported separately; an observer has those, and \
       the time for which it was stopped or cut off. `novation query reliability` shows the chain's record of price \
-      outages. For a planned network, use `novation simulate --topology`.
+      outages. For a planned network, use `novation-lab simulate --topology`.
       """)
   @Option(help: "The period of probes, or of an observer's downtime, to report.") var window: ReliabilityPeriod = .hour
   @Option(help: "An additional deadline for the opening sentence, in milliseconds from 1 to 60000.") var target:

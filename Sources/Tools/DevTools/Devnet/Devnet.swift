@@ -70,6 +70,8 @@ public struct DevnetOptions: Sendable {
 public struct Devnet: Sendable {
   public let layout: DevnetLayout
   public private(set) var document: DevnetDocument
+  /// The `novation` executable from which nodes and services are started.
+  package var program: String = ChildProcess.ownProgram()
 
   /// Longest path of a Unix socket.
   private static let socketPathMax: Int = UnixSocketPath.bytesMax
@@ -321,6 +323,7 @@ public struct Devnet: Sendable {
     // A shard's prices come from its anchor.
     let prices: [String] = document.anchorChainId == nil ? ["--synthetic-seed", String(document.seed)] : []
     document.nodes[node].pid = try process(node).start(
+      program,
       ["start", "--config", layout.configuration(node)] + prices + claim
         + (clockAhead == 0 ? [] : ["--clock-ahead=\(clockAhead)"]))
     try save()

@@ -3,7 +3,7 @@
 import Glibc
 import Platform
 
-struct DevnetProcess: Sendable {
+package struct DevnetProcess: Sendable {
   /// Holds the files `pid` and `log`.
   let home: String
   /// An argument that only this process has. It tells the process from another that has since got its id.
@@ -20,9 +20,9 @@ struct DevnetProcess: Sendable {
 
   var runningID: Int32? { recordedID.flatMap { ChildProcess.isRunning($0, argument: marker) ? $0 : nil } }
 
-  /// Starts this executable with `arguments`, which must include `marker`.
-  @discardableResult func start(_ arguments: [String]) throws -> Int32 {
-    let id: Int32 = try ChildProcess.start(ChildProcess.ownProgram(), arguments, log: log)
+  /// Starts `program` with `arguments`, which must include `marker`.
+  @discardableResult func start(_ program: String, _ arguments: [String]) throws -> Int32 {
+    let id: Int32 = try ChildProcess.start(program, arguments, log: log)
     do {
       try FileAccess.write(Array("\(id)\n".utf8), to: pidFile, mode: 0o600)
     } catch {
@@ -42,7 +42,7 @@ struct DevnetProcess: Sendable {
 
   /// Sends SIGTERM, and SIGKILL after ten seconds. Cancellation does not shorten the wait.
   /// - Returns: how many were running.
-  @discardableResult static func stop(
+  @discardableResult package static func stop(
     _ processes: [DevnetProcess], called noun: String, progress: (String) -> Void
   ) async -> Int {
     let running: [Int32] = processes.compactMap(\.runningID)

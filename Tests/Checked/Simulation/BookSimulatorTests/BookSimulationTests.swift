@@ -1,4 +1,4 @@
-// Private books against their plain-text model. `novation simulate --private` runs the same seeds in bulk.
+// Private books against their plain-text model. `novation-lab simulate --private` runs the same seeds in bulk.
 
 import BlockSimulator
 import TestSupport

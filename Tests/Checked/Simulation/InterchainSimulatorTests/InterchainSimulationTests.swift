@@ -1,4 +1,4 @@
-// Multi-network runs under faults. `novation simulate --interchain` runs the same seeds in bulk.
+// Multi-network runs under faults. `novation-lab simulate --interchain` runs the same seeds in bulk.
 
 import BlockSimulator
 import Primitives

@@ -1,4 +1,4 @@
-// All systems together. `novation simulate --combined` runs the same seeds in bulk.
+// All systems together. `novation-lab simulate --combined` runs the same seeds in bulk.
 
 import BlockSimulator
 import Primitives
@@ -17,7 +17,7 @@ import Testing
   func `PROMISE-1 to PROMISE-4 hold in a drawn world, which ends empty`(seed: UInt64) { check(.combined(seed: seed)) }
 
   /// These seeds draw many systems, and incidents at nearly the same step. If a change parts a pair, add a seed whose
-  /// `meetings` in `novation simulate --combined --json` have it.
+  /// `meetings` in `novation-lab simulate --combined --json` have it.
   @Test func `the promises hold where every pair of systems meets`() {
     let seeds: [UInt64] = [19_344_751, 32_320_480, 156_585_450, 164_865_336, 34_897]
     let reports = seeds.map { check(.combined(seed: $0)) }

@@ -1,4 +1,4 @@
-// The fault table of validator changes. `novation simulate --succession` mixes the same faults at random.
+// The fault table of validator changes. `novation-lab simulate --succession` mixes the same faults at random.
 
 import Primitives
 import Scenarios

@@ -1,4 +1,4 @@
-// The fault table of elections. `novation simulate --elections` runs it with more seeds and sizes.
+// The fault table of elections. `novation-lab simulate --elections` runs it with more seeds and sizes.
 
 import Primitives
 import Simulator

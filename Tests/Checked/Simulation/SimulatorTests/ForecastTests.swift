@@ -30,20 +30,6 @@ import Testing
     #expect(topology.unknownDistances.map(\.1) == ["mars", "mars", "mars", "mars"])
   }
 
-  /// As validators tell each other, in both directions; what nobody has measured is as far as the median pair.
-  @Test func whatValidatorsMeasureMakesATopology() throws {
-    let times: [[Int64?]] = [[nil, 20, 40, nil], [30, nil, nil, nil], [40, nil, nil, 200], []]
-    let roundTrips = times.map { $0.map { $0.map { $0 * Self.ms } } }
-    var topology = try #require(Topology(of: ["a", "b", "c", "d"], roundTrips: roundTrips))
-    let distances = [("a", "b"), ("c", "a"), ("c", "d"), ("a", "d"), ("b", "c")].map {
-      topology.distance(from: $0.0, to: $0.1).map { $0 / Self.ms }
-    }
-    #expect(distances == [10, 20, 100, 20, 20])
-    topology.add("e", at: 5 * Self.ms)
-    #expect(topology.distance(from: "b", to: "e") == 5 * Self.ms && topology.unknownDistances.isEmpty)
-    #expect(Topology(of: ["a", "b"], roundTrips: [[nil, nil], []]) == nil)
-  }
-
   @Test func theFallbackCostsACalmNetworkNothing() throws {
     let on = Forecast.Scenario(Self.topology, seed: 5, duration: 20 * Duration64.second, fallback: true)
     let off = Forecast.Scenario(Self.topology, seed: 5, duration: 20 * Duration64.second, fallback: false)

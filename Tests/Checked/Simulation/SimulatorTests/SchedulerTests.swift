@@ -41,7 +41,7 @@ import Testing
     #expect(report.violations.isEmpty, "\(report.violations)")
     #expect(report.fallback.attackBlocks > 0)
     #expect(report.traceHash == Simulation(options).run().traceHash)
-    #expect(report.command == "novation simulate --seed 3 --validators 4 --duration 1 --asynchronous")
+    #expect(report.command == "novation-lab simulate --seed 3 --validators 4 --duration 1 --asynchronous")
   }
 
   /// Every running validator is needed for a quorum, so the scheduler can hold only the leaders' blocks.

@@ -1,5 +1,5 @@
 // Scenarios of two views with one identity run twice: all of them at full volume.
-// `novation simulate --twins 3` runs those of three.
+// `novation-lab simulate --twins 3` runs those of three.
 
 import Primitives
 import Simulator

@@ -1,4 +1,4 @@
-// `novation tune evaluate --real`, at a tiny size. Its figures depend on the machine, so only gross effects are asserted.
+// `novation-lab tune evaluate --real`, at a tiny size. Its figures depend on the machine, so only gross effects are asserted.
 
 import Foundation
 import Glibc

@@ -21,8 +21,9 @@ extension NetworkTests {
     }
 
     @Test func aBenchmarkWarnsOfAQuickBuild() {
-      let result = Program.run(["bench", "--stress", "100", "--json"])
-      #expect(result.code == 0 && result.json != .null, result.summary)
+      // The warning comes before the first request, so no node is needed.
+      let result = Program.run(["bench", "--socket", "/nonexistent", "--custodian", "/nonexistent"])
+      #expect(result.code == 3, result.summary)
       #expect(result.error.contains("quick build") == isQuick)
     }
   }

@@ -2,9 +2,9 @@
 //
 //   NOVATION_MEASURE=1 make test-full FILTER=PredictionMeasurements
 
-import Benchmarks
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import Reliability
 import TestSupport

@@ -1,10 +1,10 @@
 // Four validators and an observer whose links are all slower than the largest consensus timeout (docs/spec/protocol/asynchrony.md).
 
-import Benchmarks
 import Clearing
 import Consensus
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import TestSupport
 import Testing

@@ -1,6 +1,5 @@
 // Sessions between nodes over loopback while the committee changes: who keeps its session, and by which number it is known.
 
-import Benchmarks
 import Clearing
 import Consensus
 import Governance
@@ -9,6 +8,7 @@ import Logging
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
+import PeerProxy
 import Platform
 import Primitives
 import Replica

@@ -1,4 +1,4 @@
-// The kinds of traffic with which `novation bench --shard` fills segments.
+// The kinds of traffic with which `novation-lab bench shard` fills segments.
 
 public import Clearing
 public import Primitives

@@ -1,6 +1,7 @@
-// `bench --kill`: the last validator is killed under load and started again.
+// `bench kill`: the last validator is killed under load and started again.
 
 import APIModel
+import Benchmarks
 import Client
 import DevTools
 import Glibc
@@ -8,13 +9,13 @@ import Platform
 import Primitives
 
 extension BenchPhases {
-  mutating func kill(_ devnet: Devnet, rate: Double) async throws -> BenchReport.Kill {
+  mutating func kill(_ devnet: Devnet, rate: Double) async throws -> KillReport.Kill {
     let victim = devnet.validatorCount - 1
     guard victim > 0, let pid = devnet.pid(of: victim) else {
       throw CommandFailure(
         .failed,
         """
-        there is no node to kill: --kill needs at least two running validators, and the devnet has \
+        there is no node to kill: it needs at least two running validators, and the devnet has \
         \(devnet.nodeCount) nodes
         """)
     }
@@ -34,12 +35,11 @@ extension BenchPhases {
     try restarted.start(victim)
     let votedAt = await firstVote(of: victim, above: height, devnet)
     let all: [Acknowledgement] = try await running.acknowledged
-    acknowledged += all
     // What was acknowledged just before the kill is most at risk.
     let cut: Int = all.firstIndex { $0.at > killedAt } ?? all.count
     let tally: ReceiptAudit.Tally = await audit.check(
       all[..<cut].suffix(1_500) + ReceiptAudit.sample(of: Array(all[cut...])))
-    return BenchReport.Kill(
+    return KillReport.Kill(
       node: devnet.document.nodes[victim].name, acknowledged: all.count, readAgain: tally.checked, lost: tally.lost,
       notCheckable: tally.pruned, stallMilliseconds: Self.stall(all, besides: victim, from: killedAt, to: restartedAt),
       votesAgainMilliseconds: votedAt.map { Double(($0 - restartedAt) / 1000) / 1000 })

@@ -1,7 +1,8 @@
-// `bench --siege`: how finality stands while a validator and strangers attack. The last validator is the one that turns against
+// `bench siege`: how finality stands while a validator and strangers attack. The last validator is the one that turns against
 // the others: its process is stopped, and its key speaks from here.
 
 import APIModel
+public import Benchmarks
 import Clearing
 import DevTools
 import Glibc
@@ -12,7 +13,7 @@ import Primitives
 import Replica
 import Sodium
 
-public struct SiegeReport: Codable, Sendable {
+public struct SiegeReport: BenchResult, Codable, Sendable {
   /// One load on the honest validators.
   public struct Phase: Codable, Sendable {
     public var name: String
@@ -56,14 +57,14 @@ extension Bench {
   public static func besiege(
     _ options: BenchOptions, progress: @escaping @Sendable (String) -> Void
   ) async throws -> SiegeReport {
-    guard let directory = options.directory else { throw CommandFailure(.usage, "--siege needs a devnet: give --dir") }
-    var devnet = try Devnet(at: directory)
+    var devnet = try Devnet(at: options.directory ?? "")
+    devnet.program = try ProductExecutable.path()
     let rogue = devnet.validatorCount - 1
     guard rogue >= 3, let pid = devnet.pid(of: rogue) else {
       throw CommandFailure(
         .failed,
         """
-        --siege needs at least four running validators to tolerate a faulty one; the devnet has \
+        the test needs at least four running validators to tolerate a faulty one; the devnet has \
         \(devnet.validatorCount)
         """)
     }

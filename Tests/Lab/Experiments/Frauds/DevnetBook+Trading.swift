@@ -5,6 +5,7 @@ import BookWallet
 import Books
 import Clearing
 import Client
+import DevTools
 import Platform
 import Primitives
 import ZeroKnowledge

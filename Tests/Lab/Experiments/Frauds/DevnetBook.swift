@@ -3,6 +3,7 @@
 import BookWallet
 import Books
 import Client
+public import DevTools
 import Platform
 import Primitives
 import Sodium

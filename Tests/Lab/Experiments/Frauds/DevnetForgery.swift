@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Client
 import Consensus
+public import DevTools
 import Execution
 import InterchainServices
 import Platform

@@ -1,5 +1,6 @@
 // The benchmark of a link: two running devnets, a new link between them, and a relayer in a process of its own.
 
+public import Benchmarks
 import Clearing
 import Client
 import DevTools
@@ -47,7 +48,7 @@ public struct LinkBench: Sendable {
     var bench: LinkBench = try await LinkBench(options, peer: peer, progress: progress)
     let (from, to): (Side, Side) = (bench.source, bench.destination)
     let relayer: pid_t = try ChildProcess.start(
-      ChildProcess.ownProgram(),
+      ProductExecutable.path(),
       [
         "link", "relay", "--from", from.sockets[0], "--to", to.sockets[0], "--key", from.custodian, "--to-key",
         to.custodian,

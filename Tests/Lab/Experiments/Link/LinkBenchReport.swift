@@ -1,9 +1,10 @@
-// What `bench --link` prints.
+// What `bench link` prints.
 
+public import Benchmarks
 public import Platform
 import Primitives
 
-public struct LinkBenchReport: Codable, Sendable {
+public struct LinkBenchReport: BenchResult, Codable, Sendable {
   public struct Load: Codable, Sendable {
     public var offeredPerSecond: Double
     public var seconds: Double

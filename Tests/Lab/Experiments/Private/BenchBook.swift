@@ -1,6 +1,7 @@
 // A new private book on a devnet, with one proven batch in which every client has traded every series.
 
 import APIModel
+import Benchmarks
 import BookWallet
 import Books
 import Clearing

@@ -1,5 +1,6 @@
 // What the largest batch of a book costs its member and each node. The book is made up, and needs no network.
 
+import Benchmarks
 import BookWallet
 import Books
 import Clearing

@@ -1,8 +1,9 @@
-// `novation bench --private --dir`: how much a full batch delays ordinary orders on a running devnet.
+// `novation-lab bench private --dir`: how much a full batch delays ordinary orders on a running devnet.
 //
 // Orders arrive at one fixed rate throughout. Windows with a batch alternate with equally long ones without, so that a
 // drift in the machine's speed affects both alike. Nothing is proven or signed while orders are timed.
 
+public import Benchmarks
 import Books
 import DevTools
 public import Platform
@@ -10,7 +11,7 @@ import Primitives
 import Sodium
 import Wire
 
-public struct FinalityBench: Codable, Sendable {
+public struct FinalityBench: BenchResult, Codable, Sendable {
   public static let standardClients: Int = 32
   public static let standardRate: Double = 200
   public static let standardBatches: Int = 16

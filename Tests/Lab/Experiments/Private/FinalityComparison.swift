@@ -1,5 +1,6 @@
 // Compares the finality of orders in windows with a batch and in the quiet windows that follow them.
 
+public import Benchmarks
 import Primitives
 
 public struct FinalityComparison: Codable, Sendable {

@@ -1,10 +1,11 @@
-// `novation bench --private` without a network: what proofs cost on this machine.
+// `novation-lab bench private` without a network: what proofs cost on this machine.
 
+public import Benchmarks
 import Books
 public import Platform
 import Primitives
 
-public struct PrivateBench: Codable, Sendable {
+public struct PrivateBench: BenchResult, Codable, Sendable {
   public static let standardClients: [Int] = [8, 32, 320]
   public static let clients: ClosedRange<Int> = 1...BookLimits.seats
 

@@ -1,5 +1,6 @@
 // One range proof of 64 bits, against libsodium's Ed25519 verification in the same run.
 
+import Benchmarks
 import Platform
 import Primitives
 import Sodium

@@ -1,7 +1,8 @@
-// An attester's work on one segment, without an anchor or a network, for `novation bench --shard`.
+// An attester's work on one segment, without an anchor or a network, for `novation-lab bench shard`.
 
 public import Execution
 import Glibc
+import InterchainServices
 import Platform
 import Primitives
 public import Segments
@@ -44,7 +45,7 @@ public struct AttesterTrial: Sendable {
   /// Has a new child process replay the stored segment. Throws unless it is valid.
   public func replay(period: Int64, progress: (_ done: Int, _ total: Int) -> Void) async throws {
     let child: ReplayProcess = try ReplayProcess(
-      ["/proc/self/exe", "shard", "replay", "--dir", FilePaths.absolute(archive.directory), "--background"])
+      [ProductExecutable.path(), "shard", "replay", "--dir", FilePaths.absolute(archive.directory), "--background"])
     child.start(ReplayJob(id: next.id, period: period))
     while true {
       for event in child.events() {

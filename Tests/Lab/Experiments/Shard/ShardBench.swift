@@ -1,5 +1,6 @@
-// `novation bench --shard`: what shards cost their anchor.
+// `novation-lab bench shard`: what shards cost their anchor.
 
+public import Benchmarks
 import DevTools
 import Glibc
 public import Platform
@@ -44,7 +45,7 @@ public enum ShardBench {
   }
 }
 
-public struct ShardBenchReport: Codable, Sendable {
+public struct ShardBenchReport: BenchResult, Codable, Sendable {
   /// Not measured: the measured load on each of several shards, all on machines of their own.
   public struct Projection: Codable, Sendable {
     public var load: String

@@ -1,5 +1,6 @@
 // What the coin of one election costs a validator (ASYNC-5).
 
+import Benchmarks
 import CommitteeKey
 import Consensus
 import Platform

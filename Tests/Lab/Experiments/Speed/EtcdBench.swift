@@ -1,8 +1,13 @@
 // The yardstick for throughput: the same generator writes to an etcd cluster on this machine, through its HTTP gateway.
 
+public import Benchmarks
 import FoundationEssentials
-import Platform
+package import Platform
 import Primitives
+
+extension BenchReport.Load: BenchResult {
+  package func render(style: Style) -> String { Self.render([self], style: style) }
+}
 
 public enum EtcdBench {
   private static let valueBytes: Int = 128

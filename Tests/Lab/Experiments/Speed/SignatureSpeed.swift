@@ -1,5 +1,6 @@
 // Ed25519 verification in batches of 64, as a node does it, against libsodium on the same signatures.
 
+import Benchmarks
 import Platform
 import Primitives
 import Sodium

@@ -1,12 +1,13 @@
 // The time of a stress test on a house of leveraged accounts, which open their positions by real trades.
 
+public import Benchmarks
 import Clearing
 import DevTools
-import Platform
+package import Platform
 import Primitives
 import Stress
 
-public struct StressBench: Encodable, Sendable {
+public struct StressBench: BenchResult, Sendable {
   private static let ordersPerAccount: Int = 8
 
   public let accounts: Int
@@ -57,5 +58,16 @@ public struct StressBench: Encodable, Sendable {
       market.execute(block)
     }
     return market.house
+  }
+
+  package func render(style: Style) -> String {
+    var facts = Facts()
+    facts.add("accounts", HumanText.count(Int64(accounts)))
+    facts.add("positions", HumanText.count(Int64(positions)))
+    facts.add("moves", String(moves))
+    facts.add("most defaults", HumanText.count(Int64(defaults)))
+    facts.add("on the consensus loop", HumanText.duration(snapshotNanoseconds))
+    facts.add("in total", HumanText.duration(totalNanoseconds))
+    return facts.render(style: style)
   }
 }

@@ -1,11 +1,13 @@
 // One run of a regime on a devnet of real processes (TUNE-6; docs/spec/protocol/tuning.md). It replays the script that the simulator
 // would run: delays through `LinkProxy`, stalls and crashes by signals, and orders through the load generator.
 
+import Benchmarks
 import Client
 import DevTools
 import FoundationEssentials
 import Glibc
 import Node
+import PeerProxy
 import Platform
 import Primitives
 import Simulator
@@ -38,6 +40,7 @@ struct RealTrial: Sendable {
     (options.tuning, options.tuningModel) = (model == nil ? .heuristic : .learned, model)
     options.peers = ports.indices.map(links.peers(of:))
     var devnet: Devnet = try Devnet.create(at: directory, options: options)
+    devnet.program = try ProductExecutable.path()
     do {
       // Before the start, so that no node measures links that are faster than the regime's.
       if case .enter(let environment)? = script.steps.first?.step { Self.setDelays(environment, links) }

@@ -1,6 +1,7 @@
 // The subscribers of one phase of the venue benchmark: one thread reads all of them, and afterwards each is compared with what
 // another node replays from its ledger.
 
+import Benchmarks
 import Dispatch
 import Platform
 import Primitives

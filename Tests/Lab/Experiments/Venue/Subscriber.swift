@@ -1,6 +1,7 @@
 // One event stream of the venue benchmark. It keeps a digest of the events' IDs and the times of their arrival, and parses no
 // JSON, which would take processor time from the nodes.
 
+import Benchmarks
 import Platform
 import Primitives
 

@@ -1,6 +1,7 @@
-// `bench --venue`: a full option chain that two makers requote, takers with positions, and readers behind an observer.
+// `bench venue`: a full option chain that two makers requote, takers with positions, and readers behind an observer.
 
 import APIModel
+public import Benchmarks
 import Client
 import DevTools
 import Platform
@@ -50,7 +51,7 @@ public struct VenueBench {
       let port = observer.url?.split(separator: ":").last.flatMap({ Int($0) })
     else {
       throw CommandFailure(
-        .failed, "--venue needs a running devnet with an observer and trading listeners",
+        .failed, "a venue needs a running devnet with an observer and trading listeners",
         hint: "start one with `novation devnet up --observers 1 --trading --dir D`")
     }
     func bench(on sockets: [String]) async throws -> Bench {

@@ -1,6 +1,7 @@
 // The option chain of the venue benchmark: 1,452 options on a devnet's two underlyings, and prices around their marks.
 
 import APIModel
+import Benchmarks
 import Clearing
 import Client
 import DevTools

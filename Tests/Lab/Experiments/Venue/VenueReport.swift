@@ -1,9 +1,10 @@
-// What `bench --venue` prints.
+// What `bench venue` prints.
 
+public import Benchmarks
 import DevTools
 public import Platform
 
-public struct VenueReport: Codable, Sendable {
+public struct VenueReport: BenchResult, Codable, Sendable {
   public struct Streams: Codable, Sendable {
     public var subscribers: Int
     /// Received by all of them together.

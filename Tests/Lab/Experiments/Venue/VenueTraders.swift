@@ -1,5 +1,6 @@
 // Who trades in the venue benchmark, and what they sign: two makers, many takers, and one client that times its cancels.
 
+import Benchmarks
 import Clearing
 import Platform
 import Primitives

@@ -1,15 +1,16 @@
-// `novation devnet trade` and `novation devnet overdraw`: many trades, and a fraud, in a private book of a local network.
+// `novation-lab devnet trade` and `novation-lab devnet overdraw`: many trades, and a fraud, in a private book of a local network.
 
 import ArgumentParser
 import CommandKit
 import DevTools
+import Experiments
 import Platform
 import Primitives
 
 extension DevnetCommand {
   struct BookOptions: ParsableArguments {
     @Argument(help: "Number of the private book.") var book: UInt8
-    @OptionGroup var directory: Directory
+    @OptionGroup var directory: DevnetDirectory
     @Option(help: "Directory with one wallet for each party, named like its key in the devnet.", completion: .directory)
     var wallets: String
 

@@ -1,9 +1,10 @@
-// `novation devnet forge`: a fraud on a local shard, to see the dispute that follows.
+// `novation-lab devnet forge`: a fraud on a local shard, to see the dispute that follows.
 
 import ArgumentParser
 import Client
 import CommandKit
 import DevTools
+import Experiments
 import Platform
 import Primitives
 
@@ -15,7 +16,7 @@ extension DevnetCommand {
         Stops the shard's signers, alters the next checkpoint, signs it with their keys and returns once the anchor \
         has posted it. The watcher should then challenge it, which closes the shard for good.
         """)
-    @OptionGroup var directory: Directory
+    @OptionGroup var directory: DevnetDirectory
     @Option(help: "Name of the shard.") var shard: String = "shard0"
     @Option(help: "Account on the shard to credit: a key name or an account ID.") var to: String
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument

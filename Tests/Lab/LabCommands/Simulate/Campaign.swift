@@ -123,7 +123,7 @@ struct Campaign {
     return summary
   }
 
-  private static func twinsCommand(_ rounds: Int) -> String { "novation simulate --twins \(rounds)" }
+  private static func twinsCommand(_ rounds: Int) -> String { "novation-lab simulate --twins \(rounds)" }
 
   private static func twins(_ numbers: Range<Int>, rounds: Int) -> RunRecord {
     var merged: RunRecord?

@@ -1,4 +1,4 @@
-// The `fallback` object in the output of `novation simulate`, for one run or the sum of many.
+// The `fallback` object in the output of `novation-lab simulate`, for one run or the sum of many.
 
 import CommandKit
 import Platform

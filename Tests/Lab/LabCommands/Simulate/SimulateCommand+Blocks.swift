@@ -1,4 +1,4 @@
-// `novation simulate --interchain`, `--private` and `--combined`: runs that go block by block, without consensus.
+// `novation-lab simulate --interchain`, `--private` and `--combined`: runs that go block by block, without consensus.
 
 import BlockSimulator
 import CommandKit
@@ -41,7 +41,7 @@ extension SimulateCommand {
     if let first = document.violations.first {
       throw CommandFailure(
         .failed, "seed \(first.seed) violated \(first.rule) at step \(first.step): \(first.detail)",
-        hint: "run it again: novation simulate \(flag) --seed \(first.seed)")
+        hint: "run it again: novation-lab simulate \(flag) --seed \(first.seed)")
     }
     if count >= BlockRunsDocument.completeFrom, protocolVersion == nil, !document.neverReached.isEmpty {
       throw CommandFailure(.failed, "the run never reached: \(document.neverReached.joined(separator: ", "))")

@@ -1,10 +1,10 @@
-// `novation simulate --topology`: what a network would be like, with everybody up and with each validator down.
+// `novation-lab simulate --topology`: what a network would be like, with everybody up and with each validator down.
 
 import CommandKit
-import DevTools
 import Platform
 import Primitives
 import Simulator
+import Topologies
 
 extension SimulateCommand {
   func forecast(_ path: String) throws {

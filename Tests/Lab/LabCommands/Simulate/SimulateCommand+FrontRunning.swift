@@ -1,4 +1,4 @@
-// `novation simulate --front-running`: what a validator that trades ahead gains from plain orders and from sealed ones.
+// `novation-lab simulate --front-running`: what a validator that trades ahead gains from plain orders and from sealed ones.
 
 import CommandKit
 import Platform

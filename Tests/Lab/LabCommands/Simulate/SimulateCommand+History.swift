@@ -1,4 +1,4 @@
-// `novation simulate --operations`: what clients see while nodes and links fail, and whether one order explains it.
+// `novation-lab simulate --operations`: what clients see while nodes and links fail, and whether one order explains it.
 
 import CommandKit
 import Platform

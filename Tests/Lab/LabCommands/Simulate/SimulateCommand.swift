@@ -1,4 +1,4 @@
-// `novation simulate`: whole networks under faults, in virtual time, from seeds.
+// `novation-lab simulate`: whole networks under faults, in virtual time, from seeds.
 
 public import ArgumentParser
 import CommandKit

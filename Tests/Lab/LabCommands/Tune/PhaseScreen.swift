@@ -1,4 +1,4 @@
-// The text of `novation tune evaluate --real --phases`, for 80 columns.
+// The text of `novation-lab tune evaluate --real --phases`, for 80 columns.
 
 import Platform
 import Training

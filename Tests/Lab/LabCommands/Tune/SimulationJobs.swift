@@ -1,4 +1,4 @@
-// The option --jobs of `novation tune train` and `novation tune evaluate`, and their progress bar.
+// The option --jobs of `novation-lab tune train` and `novation-lab tune evaluate`, and their progress bar.
 
 import ArgumentParser
 import Platform

@@ -1,8 +1,8 @@
-// `novation tune evaluate`: compares a tuning model with its rivals in the withheld regimes.
+// `novation-lab tune evaluate`: compares a tuning model with its rivals in the withheld regimes.
 
 import ArgumentParser
-import Benchmarks
 import CommandKit
+import Experiments
 import Node
 import Platform
 import Training

@@ -1,4 +1,4 @@
-// `novation tune train`: trains a tuning model in the simulator, and compares it with the shipped one.
+// `novation-lab tune train`: trains a tuning model in the simulator, and compares it with the shipped one.
 
 import ArgumentParser
 import CommandKit

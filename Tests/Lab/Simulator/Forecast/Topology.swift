@@ -54,32 +54,6 @@ public struct Topology: Sendable, Hashable {
     return pairs
   }
 
-  /// A network as its validators measure it, each a region of its own. `roundTrips`: the least from row to column; a pair
-  /// that nobody has measured gets the median. Nil where none is.
-  public init?(of names: [String], roundTrips: [[Instant?]]) {
-    func measured(_ from: Int, _ to: Int) -> Instant? {
-      roundTrips.indices.contains(from) && roundTrips[from].indices.contains(to) ? roundTrips[from][to] : nil
-    }
-    validators = names.map { Validator(name: $0, region: $0) }
-    for from in names.indices {
-      for to in names.indices where to > from {
-        guard let time = [measured(from, to), measured(to, from)].compactMap({ $0 }).min() else { continue }
-        distances[Direction(from: names[from], to: names[to])] = time / 2
-      }
-    }
-    guard let median = medianDistance else { return nil }
-    for (from, to) in unknownDistances { distances[Direction(from: from, to: to)] = median }
-  }
-
-  /// Of all pairs, one way; the longer of two middle values.
-  public var medianDistance: Instant? { distances.values.sorted(by: >).quantile(perMille: 500) }
-
-  /// One more, as far from everybody, one way.
-  public mutating func add(_ name: String, at distance: Instant) {
-    for other in validators { distances[Direction(from: name, to: other.region)] = distance }
-    validators.append(Validator(name: name, region: name))
-  }
-
   /// One-way latencies from row to column, in the order of the validators.
   var latencies: [[Instant]] {
     validators.map { from in validators.map { to in distance(from: from.region, to: to.region) ?? 0 } }

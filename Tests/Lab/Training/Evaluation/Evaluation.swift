@@ -1,4 +1,4 @@
-// TUNE-6: the figures of an evaluation, and its verdict. The property names are the keys of `novation tune evaluate --json`.
+// TUNE-6: the figures of an evaluation, and its verdict. The property names are the keys of `novation-lab tune evaluate --json`.
 
 import Primitives
 public import Tuning

@@ -1,5 +1,5 @@
 // TUNE-8: the figures of a run through several phases, and its verdict. The property names are the keys of
-// `novation tune evaluate --real --phases --json`.
+// `novation-lab tune evaluate --real --phases --json`.
 
 import Primitives
 public import Tuning

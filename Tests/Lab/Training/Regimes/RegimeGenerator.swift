@@ -64,7 +64,7 @@ public struct RegimeGenerator {
       environment.orders = OrderFlow(rate: uniform(30, 60) * Duration64.second / 100 / each)
       return "congested"
     case 11:
-      // As many transactions and actions as in `novation bench --venue`, within a factor of two.
+      // As many transactions and actions as in `novation-lab bench venue`, within a factor of two.
       environment.orders = OrderFlow(rate: scale(65, 260), actions: Int(scale(24, 64)))
       return "venue"
     case 0:

@@ -1,7 +1,7 @@
 // Proofs through an observer that is far from busy validators, and so gets their blocks in bunches (TSS-13).
 
-import Benchmarks
 import Foundation
+import PeerProxy
 import Primitives
 import Testing
 

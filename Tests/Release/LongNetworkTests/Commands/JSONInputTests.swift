@@ -64,7 +64,7 @@ extension NetworkTests {
       let commands = [
         ["submit", "FILE"] + socket, ["query", "margin", "alice", "--what-if", "FILE"] + socket,
         ["genesis", "check", "FILE"], ["verify", "FILE", "--chain", zero, "--group-key", devnet.groupKey],
-        ["key", "import", "k", "FILE"], ["start", "--check", "--config", "FILE"], ["simulate", "--topology", "FILE"],
+        ["key", "import", "k", "FILE"], ["start", "--check", "--config", "FILE"],
         ["cancel", "1", "--key", "FILE"] + socket, ["rfq", "show", "FILE"] + socket,
       ]
       for command in commands {

@@ -7,7 +7,8 @@ import Testing
 extension NetworkTests {
   @Suite(.serialized) struct RiskTests {
     @Test func theManualStressesAndBacktests() throws {
-      let page = try ManualPage(following: "docs/stress-tests.md", adding: "novation bench --stress 20")
+      let page = try ManualPage(
+        following: "docs/stress-tests.md", adding: "\(Laboratory.path) bench stress --accounts 20")
       try page.expect("Stress tests", /spot -18%, 1 day +0 +0 +-/)
       try page.expect("Stress tests", /insurance fund +100,000 +100,000/)
       try page.expect("Your own moves", /crash +[\d,]{7} +1 +step's winners/)

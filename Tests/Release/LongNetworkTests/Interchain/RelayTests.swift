@@ -156,8 +156,8 @@ extension NetworkTests {
     }
 
     private func benchmark(_ pair: LinkedDevnets) throws {
-      let result = pair.a.run([
-        "bench", "--dir", pair.a.directory, "--link", pair.b.directory, "--seconds", "1", "--rate", "50",
+      let result = Laboratory.run([
+        "bench", "link", "--dir", pair.a.directory, "--peer", pair.b.directory, "--seconds", "1", "--rate", "50",
         "--connections", "4",
         "--json",
       ])

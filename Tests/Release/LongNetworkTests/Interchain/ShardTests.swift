@@ -53,9 +53,8 @@ extension NetworkTests {
     /// The script makes the checks, and fails unless all hold.
     @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
     func theDemoMovesASpreadAndSurvivesAForgedCheckpoint() throws {
-      let executable = try #require(Program.path)
       let result = Program.runTool(
-        ["NOVATION_EXECUTABLE=\(executable)", Package.path("deploy/dev/demo-interchain.py")],
+        Laboratory.variables + [Package.path("deploy/dev/demo-interchain.py")],
         seconds: 4 * Timeout.hang)
       #expect(result.code == 0, "\(result.output.suffix(3000))\n\(result.error.suffix(2000))")
       #expect(result.output.contains("checked: every payment is exact to the micro-dollar"))

@@ -1,4 +1,4 @@
-// `novation bench` as a checker: which phases it runs, and how it tells pruned receipts from lost ones. No speed is asserted.
+// The benchmarks as checkers: which phases they run, and how they tell pruned receipts from lost ones. No speed is asserted.
 
 import Testing
 
@@ -61,7 +61,9 @@ extension NetworkTests {
     @Test func aVenuesSubscribersMissNothing() throws {
       let devnet = try Devnet(["--validators", "1", "--observers", "1", "--trading"], nodes: 2)
       defer { devnet.tearDown() }
-      let result = bench(devnet, ["--venue", "--only", "gateway,subscribers,expiries,pollers", "--scale", "4"])
+      let result = Laboratory.run(
+        ["bench", "venue", "--dir", devnet.directory, "--only", "gateway,subscribers,expiries,pollers", "--scale", "4"]
+          + ["--connections", "8"] + Self.brief)
       try #require(result.code == 0, result.summary)
       let loads = result.json["loads"].list
       #expect(loads.map { $0["streams"]["subscribers"].integer }.prefix(3) == [2, 2, 20], result.summary)
@@ -79,7 +81,7 @@ extension NetworkTests {
       let result: Program.Result = bench(devnet, ["--only", "reads,held", "--rate", "50"], connections: 100)
       try #require(result.code == 0, result.summary)
       let report: JSON = result.json
-      #expect(report.keys.isDisjoint(with: ["machine", "signatures"]) && report["loads"].list.count == 1)
+      #expect(!report.keys.contains("machine") && report["loads"].list.count == 1)
       #expect(report["reads"].keys.isSuperset(of: ["localPerSecond", "processorMicroseconds"]))
       // One second of warm-up and one measured.
       #expect(report["loads"][0]["sent"].integer == 100 && report["check"]["readAgain"].integer == 100, result.summary)
@@ -92,7 +94,6 @@ extension NetworkTests {
 
       #expect(bench(devnet, ["--only", "held"]).code == 2)
       #expect(bench(devnet, ["--only", "single,nothing"]).code == 2)
-      #expect(bench(devnet, ["--etcd", "1"]).code == 2)
     }
 
     @Test func sealedLoadsAreOpenedAndTrade() throws {
@@ -111,19 +112,30 @@ extension NetworkTests {
       #expect(status["sealing"]["batchesOpened"].integer > 0)
 
       #expect(bench(devnet, ["--sealed", "--batch", "65"]).code == 2)
-      #expect(bench(devnet, ["--sealed", "--siege"]).code == 2)
     }
 
     @Test func aShardsSegmentIsReplayedBesideTheAnchor() throws {
       let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
       defer { devnet.tearDown() }
-      let shard: [String] = ["bench", "--dir", devnet.directory, "--shard"]
-      let result: Program.Result = devnet.run(shard + ["--only", "replay", "--scale", "1", "--json"])
+      let shard: [String] = ["bench", "shard", "--dir", devnet.directory]
+      let result: Program.Result = Laboratory.run(shard + ["--only", "replay", "--scale", "1", "--json"])
       try #require(result.code == 0, result.summary)
       let replay: JSON = result.json["replay"]
       #expect(replay["blocks"].integer > 0 && replay["stateRecords"].integer > 10_000, result.summary)
       #expect(replay["estimates"].list.count > 1 && result.json["following"].list.isEmpty, result.summary)
-      for wrong in [["--only", "single"], ["--scale", "0"], ["--kill"]] { #expect(devnet.run(shard + wrong).code == 2) }
+      for wrong in [["--only", "single"], ["--scale", "0"]] { #expect(Laboratory.run(shard + wrong).code == 2) }
+    }
+
+    @Test func aKilledValidatorLosesNothingAndVotesAgain() throws {
+      let devnet = try Devnet([], nodes: 4)
+      defer { devnet.tearDown() }
+      let result = Laboratory.run([
+        "bench", "kill", "--dir", devnet.directory, "--rate", "20", "--connections", "8", "--json",
+      ])
+      try #require(result.code == 0, result.summary)
+      let kill = result.json["kill"]
+      #expect(kill["readAgain"].integer > 0 && kill["lost"].integer == 0, result.summary)
+      #expect(kill.keys.contains("votesAgainMilliseconds") && result.json["rootsEqual"].flag, result.summary)
     }
 
     @Test func aSealedLoadIsRefusedWhereSealingIsOff() throws {

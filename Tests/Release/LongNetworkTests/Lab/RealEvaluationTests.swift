@@ -1,4 +1,4 @@
-// `novation tune evaluate --real`, at a tiny size. Its figures depend on the machine, so only gross effects are asserted.
+// `novation-lab tune evaluate --real`, at a tiny size. Its figures depend on the machine, so only gross effects are asserted.
 
 import Foundation
 import Glibc
@@ -52,7 +52,7 @@ extension NetworkTests {
         (["--real", "--phases", "--seconds", "0"], "from 1 to 40"),
       ]
       for (arguments, message) in cases {
-        let result = Program.run(["tune", "evaluate"] + arguments)
+        let result = Laboratory.run(["tune", "evaluate"] + arguments)
         #expect(result.code == 2 && result.error.contains(message), result.summary)
       }
     }

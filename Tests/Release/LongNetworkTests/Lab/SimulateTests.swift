@@ -1,4 +1,4 @@
-// `novation simulate` as programs and people use it: one seed, and campaigns that go on where they stopped.
+// `novation-lab simulate` as programs and people use it: one seed, and campaigns that go on where they stopped.
 
 import Foundation
 import Testing
@@ -11,33 +11,39 @@ extension NetworkTests {
 
     init() throws { folder = try #require(TemporaryFolder()) }
 
+    @Test func anEndlessTopologyFileIsRefused() {
+      defer { folder.remove() }
+      let result = Laboratory.run(["simulate", "--topology", "/dev/zero"])
+      #expect(result.code == 1 && result.error.contains("/dev/zero"), result.summary)
+    }
+
     private func campaign(_ arguments: String...) -> Program.Result {
-      Program.run(["simulate", "--calm", "--json", "--campaign", folder.path("runs")] + arguments)
+      Laboratory.run(["simulate", "--calm", "--json", "--campaign", folder.path("runs")] + arguments)
     }
 
     private var lines: Int { folder.read("runs").split(separator: "\n").count }
 
     @Test func theCommandThatARunPrintsGivesTheSameBytes() {
       defer { folder.remove() }
-      let first = Program.run(["simulate", "--seed", "\(UInt64.max)", "--duration", "20", "--json"])
+      let first = Laboratory.run(["simulate", "--seed", "\(UInt64.max)", "--duration", "20", "--json"])
       #expect(first.code == 0 && first.json["violations"].integer == 0, first.summary)
       #expect(first.json["healings"].integer > 0)
       let again = first.json["command"].text.split(separator: " ").dropFirst().map(String.init)
-      #expect(Program.run(again + ["--json"]).output == first.output)
+      #expect(Laboratory.run(again + ["--json"]).output == first.output)
     }
 
     @Test func theSchedulerIsBeatenOnlyWithTheFallback() {
       defer { folder.remove() }
       let attack = ["simulate", "--asynchronous", "--duration", "10", "--json"]
-      let one = Program.run(attack)
+      let one = Laboratory.run(attack)
       #expect(one.code == 0 && one.json["fallback"]["finalised"].integer > 0, one.summary)
       let again = one.json["command"].text.split(separator: " ").dropFirst().map(String.init)
-      #expect(Program.run(again + ["--json"]).output == one.output)
-      let two = Program.run(attack + ["--seeds", "2"])
+      #expect(Laboratory.run(again + ["--json"]).output == one.output)
+      let two = Laboratory.run(attack + ["--seeds", "2"])
       #expect(two.json["fallback"]["elections"].integer > one.json["fallback"]["elections"].integer, two.summary)
-      let without = Program.run(attack + ["--no-fallback"])
+      let without = Laboratory.run(attack + ["--no-fallback"])
       #expect(without.code == 0 && without.json["fallback"]["attackBlocks"].integer == 0, without.summary)
-      let refused = Program.run(attack + ["--twins", "1"])
+      let refused = Laboratory.run(attack + ["--twins", "1"])
       #expect(refused.code != 0 && refused.error.contains("cannot be combined"), refused.summary)
     }
 

@@ -1,4 +1,4 @@
-// `novation tune train` and `novation tune evaluate`, at a tiny size.
+// `novation-lab tune train` and `novation-lab tune evaluate`, at a tiny size.
 
 import Foundation
 import TestSupport
@@ -13,7 +13,7 @@ extension NetworkTests {
     init() throws { folder = try #require(TemporaryFolder()) }
 
     private func tune(_ arguments: String...) -> Program.Result {
-      Program.run(["tune"] + arguments, seconds: 4 * Timeout.hang, columns: 80)
+      Laboratory.run(["tune"] + arguments, seconds: 4 * Timeout.hang, columns: 80)
     }
 
     @Test func aModelDependsOnTheSeedAndNotOnTheThreads() {
@@ -70,7 +70,7 @@ extension NetworkTests {
         (["evaluate", "--model", folder.path("broken")], 1, "profile 9"),
       ]
       for (arguments, code, message) in cases {
-        let result = Program.run(["tune"] + arguments)
+        let result = Laboratory.run(["tune"] + arguments)
         #expect(result.code == code && result.error.contains(message) && result.output.isEmpty, result.summary)
       }
     }

@@ -1,4 +1,4 @@
-// `novation bench --private` at its smallest. No speed is asserted.
+// `novation-lab bench private` at its smallest. No speed is asserted.
 
 import TestSupport
 import Testing
@@ -8,7 +8,7 @@ import Testing
 extension NetworkTests {
   @Suite(.serialized) struct PrivateBenchTests {
     @Test func aBookIsProvenAndVerifiedWithoutANetwork() throws {
-      let result = Program.run(["bench", "--private", "--clients", "2,1,2", "--json"])
+      let result = Laboratory.run(["bench", "private", "--clients", "2,1,2", "--json"])
       try #require(result.code == 0, result.summary)
       let books = result.json["books"].list
       #expect(books.map { $0["clients"].integer } == [1, 2], result.summary)
@@ -19,12 +19,12 @@ extension NetworkTests {
     }
 
     @Test(arguments: [
-      "--clients 8", "--private --clients 0", "--private --clients 321", "--private --clients 8,", "--private --siege",
-      "--private --batches 2", "--private --dir D --clients 8,32", "--private --dir D --batches 33",
-      "--private --dir D --rate nan",
+      "--clients 0", "--clients 321", "--clients 8,", "--siege",
+      "--batches 2", "--dir D --clients 8,32", "--dir D --batches 33",
+      "--dir D --rate nan",
     ])
     func badOptionsAreRefused(arguments: String) {
-      let result = Program.run(["bench"] + arguments.split(separator: " ").map(String.init))
+      let result = Laboratory.run(["bench", "private"] + arguments.split(separator: " ").map(String.init))
       #expect(result.code == 2, result.summary)
     }
 
@@ -32,8 +32,9 @@ extension NetworkTests {
     @Test(.enabled(if: TestVolume.isFull, "runs in the full suite")) func ordersAreTimedBesideBatches() throws {
       let devnet = try Devnet(["--validators", "1"], nodes: 1)
       defer { devnet.tearDown() }
-      let options = "--private --clients 2 --batches 1 --rate 20 --connections 8 --json"
-      let result = devnet.run(["bench", "--dir", devnet.directory] + options.split(separator: " ").map(String.init))
+      let options = "--clients 2 --batches 1 --rate 20 --connections 8 --json"
+      let result = Laboratory.run(
+        ["bench", "private", "--dir", devnet.directory] + options.split(separator: " ").map(String.init))
       try #require(result.code == 0, result.summary)
       let finality = result.json["finality"]
       #expect(result.json["batches"].integer == 1, result.summary)

@@ -39,7 +39,7 @@ extension NetworkTests {
       kill(observer, SIGSTOP)
       defer { kill(observer, SIGCONT) }
       try #require(watcher.has(problem: "fallback"), watcher.summary)
-      let forged = devnet.run(["devnet", "forge", "--dir", devnet.directory, "--to", "relayer", "--amount", "1000"])
+      let forged = Laboratory.run(["devnet", "forge", "--dir", devnet.directory, "--to", "relayer", "--amount", "1000"])
       try #require(forged.code == 0, forged.summary)
       #expect(Moment.wait { devnet.shard["closure"].text == "invalid" }, watcher.summary)
       #expect(watcher.logs("challenged checkpoint") && watcher.has(problem: "fallback"), watcher.summary)

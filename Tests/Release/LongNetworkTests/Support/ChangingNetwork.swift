@@ -1,8 +1,8 @@
 // Four validators, and spare nodes that follow the chain and may take a seat.
 
-import Benchmarks
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import TestSupport
 import Testing

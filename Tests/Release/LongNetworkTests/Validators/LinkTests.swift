@@ -1,8 +1,8 @@
 // Four real nodes whose links are slow, stand still and break, while nodes are killed: what clients are told of it fits one order.
 
-import Benchmarks
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import Simulator
 import TestSupport

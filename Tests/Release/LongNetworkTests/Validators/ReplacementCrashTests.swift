@@ -1,8 +1,8 @@
 // A replacement in which one node is killed, at each stage, either completes or is dropped with its reason (CHANGE-3 to CHANGE-6).
 
-import Benchmarks
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import TestSupport
 import Testing

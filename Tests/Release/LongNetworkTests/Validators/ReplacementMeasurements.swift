@@ -5,9 +5,9 @@
 // The time runs from the start of the last `validator approve` until another validator has seen the newcomer vote in a set without
 // the old one. A devnet has the epochs and timers of a production genesis, and synthetic prices for the orders.
 
-import Benchmarks
 import Foundation
 import Glibc
+import PeerProxy
 import Primitives
 import Testing
 

@@ -1,8 +1,8 @@
 // `safe-to-stop`, `status` and `doctor` on real processes, when a link between two other validators is cut.
 
-import Benchmarks
 import Foundation
 import Glibc
+import PeerProxy
 import Testing
 
 @testable import NetworkFixtures

@@ -1,11 +1,11 @@
 // The file of a forecast: what it says, and where it is wrong.
 
-import DevTools
 import Node
 import Primitives
 import ServiceKit
 import Simulator
 import Testing
+import Topologies
 
 @Suite struct TopologyFileTests {
   @Test func readsValidatorsAndLatencies() throws {

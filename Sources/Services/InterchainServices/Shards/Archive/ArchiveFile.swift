@@ -48,7 +48,7 @@ public enum ArchiveItem: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// The longest file of this kind.
-  var bytesMax: Int {
+  package var bytesMax: Int {
     let payload: Int =
       switch self {
       case .genesis: 64 << 20

@@ -1,11 +1,11 @@
 // A running `ReplayWorker`, as its parent sees it. Nothing here waits for the child's work.
 
 import Glibc
-import Platform
+package import Platform
 
 /// Ends the child when it is released.
-final class ReplayProcess {
-  enum Event: Equatable {
+package final class ReplayProcess {
+  package enum Event: Equatable {
     case report(ReplayReport)
     /// `signal` is zero if it exited by itself.
     case ended(signal: Int32)
@@ -18,7 +18,7 @@ final class ReplayProcess {
   private var unread: [UInt8] = []
 
   /// `command` is a program's path and its arguments.
-  init(_ command: [String]) throws(CommandFailure) {
+  package init(_ command: [String]) throws(CommandFailure) {
     let child: ConnectedChild
     do {
       child = try ConnectedChild(
@@ -36,13 +36,13 @@ final class ReplayProcess {
   }
 
   /// If the child is gone, the next `events` says so.
-  func start(_ job: ReplayJob) {
+  package func start(_ job: ReplayJob) {
     let bytes: [UInt8] = Array((job.line + "\n").utf8)
     _ = send(channel, bytes, bytes.count, Int32(MSG_NOSIGNAL | MSG_DONTWAIT))
   }
 
   /// What has happened since the last call.
-  func events() -> [Event] {
+  package func events() -> [Event] {
     var buffer: [UInt8] = [UInt8](repeating: 0, count: 4096)
     let count: Int = recv(channel, &buffer, buffer.count, Int32(MSG_DONTWAIT))
     if count < 0, errno == EAGAIN || errno == EINTR { return [] }

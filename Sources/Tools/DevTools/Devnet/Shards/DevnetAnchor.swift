@@ -1,29 +1,29 @@
 // The transactions that a devnet sends to its anchor with its own keys. Each step can be repeated after an interruption.
 
-import APIModel
-import Clearing
+package import APIModel
+package import Clearing
 import Client
 import Execution
 import Platform
 import Primitives
 import Segments
-import Shards
-import Sodium
+package import Shards
+package import Sodium
 
-struct DevnetAnchor: Sendable {
-  static let timeout: Duration = .seconds(30)
+package struct DevnetAnchor: Sendable {
+  package static let timeout: Duration = .seconds(30)
   /// Stakes for a hundred challenges.
   private static let watcherCash: Amount = 100 * ShardTerms.amountMin
 
   let network: Devnet
   let api: NodeAPI
 
-  init(_ network: Devnet, node: Int = 0) {
+  package init(_ network: Devnet, node: Int = 0) {
     self.network = network
     api = NodeAPI(socket: network.layout.socket(node))
   }
 
-  func document(of shard: DevnetShard) async throws -> ShardDocument {
+  package func document(of shard: DevnetShard) async throws -> ShardDocument {
     try await api.shard(shard.entry.chainId, timeout: Self.timeout)
   }
 
@@ -47,7 +47,7 @@ struct DevnetAnchor: Sendable {
     }
   }
 
-  func send(_ action: ShardAction, key: SigningKey, ignoring: [RejectionCode] = []) async throws {
+  package func send(_ action: ShardAction, key: SigningKey, ignoring: [RejectionCode] = []) async throws {
     try await send(.port(action.request), key: key, ignoring: ignoring)
   }
 

@@ -2,14 +2,14 @@
 
 import APIModel
 import Execution
-import Platform
+package import Platform
 import Primitives
-import Sodium
+package import Sodium
 
-struct DevnetShard: Sendable {
-  struct Service: Sendable {
-    let name: String
-    let process: DevnetProcess
+package struct DevnetShard: Sendable {
+  package struct Service: Sendable {
+    package let name: String
+    package let process: DevnetProcess
     let arguments: [String]
   }
 
@@ -17,8 +17,8 @@ struct DevnetShard: Sendable {
   static let watcherKey: String = "watcher"
 
   let anchor: DevnetLayout
-  let entry: DevnetShardEntry
-  var network: Devnet
+  package let entry: DevnetShardEntry
+  package var network: Devnet
 
   init(_ entry: DevnetShardEntry, anchor: DevnetLayout) throws {
     self.anchor = anchor
@@ -57,7 +57,7 @@ struct DevnetShard: Sendable {
 
   var services: [Service] { [relayer] + signers + attesters + [watcher] }
 
-  var signers: [Service] {
+  package var signers: [Service] {
     entry.signers.enumerated().map { node, address in
       duty(
         "sign", name: "signer\(node)", key: network.layout.identity(node), anchorNode: node,
@@ -89,7 +89,7 @@ struct DevnetShard: Sendable {
       ])
   }
 
-  func archiveDirectory(of service: String) -> String { home(of: service) + "/archive" }
+  package func archiveDirectory(of service: String) -> String { home(of: service) + "/archive" }
 
   private func home(of service: String) -> String { network.layout.directory + "/" + service }
 
@@ -107,18 +107,18 @@ struct DevnetShard: Sendable {
   func startServices() throws {
     for service in services where service.process.runningID == nil {
       try FileAccess.makeDirectory(service.process.home, mode: 0o700)
-      try service.process.start(service.arguments)
+      try service.process.start(network.program, service.arguments)
     }
   }
 }
 
 extension Devnet {
   /// The identity keys of the validators, in order.
-  func validatorKeys() throws -> [SigningKey] {
+  package func validatorKeys() throws -> [SigningKey] {
     try (0..<validatorCount).map { try Self.openKey(at: layout.identity($0)) }
   }
 
-  static func openKey(at path: String) throws(KeyError) -> SigningKey {
+  package static func openKey(at path: String) throws(KeyError) -> SigningKey {
     try LoadedKeyFile(path: path).open { () throws(KeyError) in throw KeyError("a devnet's keys must be unencrypted") }
   }
 }

@@ -15,7 +15,7 @@ public struct DevnetShards: Sendable {
   public init(of anchor: Devnet) { self.anchor = anchor }
 
   /// A shard whose directory is gone is left out, so that the rest can still be stopped.
-  var shards: [DevnetShard] {
+  package var shards: [DevnetShard] {
     (anchor.document.shards ?? []).compactMap { try? DevnetShard($0, anchor: anchor.layout) }
   }
 

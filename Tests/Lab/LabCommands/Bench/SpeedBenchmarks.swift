@@ -1,0 +1,51 @@
+// `novation-lab bench signatures`, `stress` and `etcd`: measurements that need no Novation network.
+
+import ArgumentParser
+import Benchmarks
+import CommandKit
+import Experiments
+import OperatorCommands
+import Platform
+
+extension BenchCommand {
+  struct Signatures: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Time the verification of signatures in batches, and the coin of one election.")
+    @Option(help: "Validators that share the coin, from 1 to 31.") var validators: Int = 4
+    @OptionGroup var output: BenchOutput
+
+    func validate() throws { try require("--validators", validators, in: 1...31) }
+
+    func run() async throws { try await output.show { _ in try SignatureReport(validators: validators) } }
+  }
+
+  struct Stress: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(abstract: "Time a stress test.")
+    @Option(help: "Accounts with positions, from 2 to 1000000.") var accounts: Int
+    @Option(help: "Seed for the positions.") var seed: UInt64 = 1
+    @OptionGroup var output: BenchOutput
+
+    func validate() throws { try require("--accounts", accounts, in: 2...1_000_000) }
+
+    func run() async throws {
+      try await output.show { progress in
+        try StressBench(accounts: accounts, seed: seed) { progress("\($0) of \(accounts) accounts") }
+      }
+    }
+  }
+
+  struct Etcd: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      abstract: "Write to a test etcd with the same load generator, for comparison.")
+    @Option(name: .customLong("port"), help: "Client port of a member on 127.0.0.1; repeat for more members.")
+    var ports: [Int]
+    @OptionGroup var load: LoadOptions
+    @OptionGroup var output: BenchOutput
+
+    func validate() throws { for port in ports { try require("--port", port, in: 1...65_535) } }
+
+    func run() async throws {
+      try await output.show { try await EtcdBench.measure(ports: ports, load.options(for: nil), progress: $0) }
+    }
+  }
+}

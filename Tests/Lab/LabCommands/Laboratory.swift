@@ -1,0 +1,35 @@
+// The commands of `novation-lab`.
+
+package import ArgumentParser
+
+package struct Laboratory: AsyncParsableCommand {
+  package static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "novation-lab", abstract: "Simulate, attack, measure and tune Novation networks.",
+    discussion: """
+      Nodes and services are started from the executable that NOVATION_EXECUTABLE names, or else from the `novation` \
+      beside this one.
+      """,
+    subcommands: [SimulateCommand.self, BenchCommand.self, TuneCommand.self, DevnetCommand.self])
+
+  package init() {}
+}
+
+struct BenchCommand: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "bench", abstract: "Measure faults, features and primitives. `novation bench` has the plain loads.",
+    subcommands: [
+      Venue.self, Link.self, Shard.self, Private.self, Kill.self, Siege.self, Signatures.self, Stress.self, Etcd.self,
+    ])
+}
+
+struct TuneCommand: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "tune", abstract: "Train and evaluate learned consensus settings.",
+    subcommands: [TuneTrainCommand.self, TuneEvaluateCommand.self])
+}
+
+struct DevnetCommand: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "devnet", abstract: "Act with the keys of a running devnet's parties, honestly or not.",
+    subcommands: [Forge.self, Trade.self, Overdraw.self])
+}
