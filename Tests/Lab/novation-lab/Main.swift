@@ -4,11 +4,14 @@ import ArgumentParser
 import CommandKit
 import Glibc
 import LabCommands
+import Platform
 import Primitives
 
 @main
 enum Program {
   static func main() async {
+    // It also raises the limit of open files, which the loads need.
+    Hardening.apply()
     // A simulation checks every invariant, and a measurement must not pay for that.
     Assertions.areEnabled =
       CommandLine.arguments.dropFirst().first == "simulate" || getenv("NOVATION_ASSERTIONS") != nil
