@@ -56,15 +56,6 @@ public struct NodeAPI: Sendable {
     try await read(AccountDocument.self, at: RequestPath("accounts", id.hex), timeout: timeout)
   }
 
-  /// What the node answers to a document.
-  public func ask(
-    _ path: RequestPath, _ question: JSONValue, timeout: Duration
-  ) async throws(CommandFailure) -> JSONValue {
-    let body = Array(JSONText.render(question, pretty: false).utf8)
-    let target = Self.limited(path, timeout)
-    return try await document(.post(target, contentType: "application/json", body: body), timeout)
-  }
-
   static func limited(_ path: RequestPath, _ timeout: Duration) -> String {
     path.with("timeout", String(min(300, max(1, timeout.components.seconds)))).description
   }

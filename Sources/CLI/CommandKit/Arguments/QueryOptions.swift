@@ -68,22 +68,6 @@ package struct QueryOptions: ParsableArguments {
     print(answer, json: { $0 }, render)
   }
 
-  private func proven(_ path: RequestPath) -> RequestPath { state(path).with("proof", proof ? "true" : nil) }
-
-  package func read(_ path: RequestPath) async throws -> JSONValue {
-    try await socket.api.read(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
-  }
-
-  /// The same, waiting for the node's history index if necessary.
-  package func readHistory(_ path: RequestPath) async throws -> JSONValue {
-    try await socket.api.readHistory(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
-  }
-
-  /// The answer to a question about the same state that a read would see.
-  package func ask(_ path: RequestPath, _ question: JSONValue) async throws -> JSONValue {
-    try await socket.api.ask(state(path), question, timeout: timeout.timeout.duration)
-  }
-
   /// For a screen that is drawn again and again. It reads the node's own state unless told otherwise, and never waits long.
   package func readLive<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws -> Document {
     try await socket.api.read(
@@ -94,29 +78,7 @@ package struct QueryOptions: ParsableArguments {
     path.with("consistency", (consistency ?? standard).rawValue).with("atLeast", atLeast.map { String($0) })
   }
 
-  /// The document as JSON, or as `render` shows it to people.
-  package func print(_ document: JSONValue, _ render: (JSONValue, Style) -> String) {
-    if json.json {
-      Terminal.output.line(JSONText.render(document))
-      return
-    }
-    let style = Terminal.output.style
-    Terminal.output.show(render(document, style))
-    if let height = document["height"]?.integer, let consistency = document["consistency"]?.string {
-      Terminal.output.line(style(.dim, "at height \(height), \(consistency)"))
-    }
-  }
-
-  package func print(_ document: JSONValue, _ render: (Style) -> String) { print(document) { render($1) } }
-
-  /// The same for a view of one of the API's types. The JSON keeps the members that this release does not know.
-  package func print<Document: Decodable>(
-    _ document: JSONValue, as type: Document.Type, _ render: (Document, Style) -> String
-  ) throws(CommandFailure) {
-    guard !json.json else { return Terminal.output.line(JSONText.render(document)) }
-    let typed = try document.decoded(as: type)
-    print(document) { (style: Style) -> String in render(typed, style) }
-  }
+  private func proven(_ path: RequestPath) -> RequestPath { state(path).with("proof", proof ? "true" : nil) }
 }
 
 extension NodeAPI {
@@ -140,9 +102,5 @@ extension NodeAPI {
       progress.update(refusal.failure.message)
       try await Task.sleep(for: .milliseconds(200))
     }
-  }
-
-  package func readHistory(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
-    try await readHistory(JSONValue.self, at: path, timeout: timeout).document
   }
 }

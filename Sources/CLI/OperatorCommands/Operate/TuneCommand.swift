@@ -4,6 +4,7 @@ import ArgumentParser
 import Client
 import CommandKit
 import Platform
+import Server
 
 struct TuneCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -25,9 +26,10 @@ struct TuneCommand: AsyncParsableCommand {
 
     func run() async throws {
       try socket.requireSocket()
-      let report: JSONValue = try await socket.api.read(RequestPath("tuning"), timeout: timeout.timeout.duration)
+      let report = try await socket.api.answer(
+        TuningDocument.self, at: RequestPath("tuning"), timeout: timeout.timeout.duration)
       if json.json { return Terminal.output.line(JSONText.render(report)) }
-      Terminal.output.show(TuningView(report: report).render(Terminal.output.style))
+      Terminal.output.show(TuningView(report: report.document).render(Terminal.output.style))
     }
   }
 }

@@ -68,7 +68,7 @@ struct ValidatorCommand: AsyncParsableCommand {
       var narrowed = answer.document
       _ = try narrowed.validator(named: validator)
       narrowed.validators.removeAll { !$0.isNamed(validator) }
-      var entries = try answer.json.decoded(as: Entries.self)
+      var entries = try NodeAnswer<Entries>(answer.bytes).document
       entries.validators = zip(entries.validators, answer.document.validators).filter { $1.isNamed(validator) }.map(\.0)
       query.print(answer, json: { $0.merging(entries) }) { ValidatorView.status(narrowed, $1) }
     }

@@ -217,7 +217,7 @@ extension QueryOptions {
     let answer = try await read(AccountDocument.self, at: filter?.narrow(path) ?? path)
     if proof {
       try await PinOptions.parse([]).api(socket).requireProof(
-        of: answer.json, account: id, timeout: timeout.timeout.duration)
+        of: answer, account: id, timeout: timeout.timeout.duration)
     }
     return answer
   }
