@@ -140,6 +140,12 @@ class ExampleTests(unittest.TestCase):
         self.rename('"QuoteDocument"', '"QuoteDocument QuoteDocument.Event"')
         self.assertTrue(self.generate()[1].endswith("    height: int\n    size: int | None = None\n"))
 
+    def test_the_state_that_a_read_saw_is_not_compared(self) -> None:
+        self.declare("var stateRoot: HashText\nvar consistency: ConsistencyText?")
+        models = self.generate()[1]
+        self.assertIn("height: int = field(compare=False)\n", models)
+        self.assertIn("consistency: str | None = field(default=None, compare=False)\n", models)
+
     def test_what_cannot_be_read_is_an_error(self) -> None:
         for swift, message in (
             ("var x = 0", "Example.swift:2: QuoteDocument: cannot read 'x = 0'"),

@@ -34,6 +34,8 @@ ANNOTATIONS = {
 }
 # A class gets its methods from a base that is written by hand.
 BASES = {"Combo": "Model, Tradable"}
+# Which state a read saw. Two reads of the same thing are equal whatever these say.
+READ_POINT = {"height", "stateRoot", "consistency"}
 LINE_LENGTH = 120
 
 
@@ -83,11 +85,13 @@ def _attribute(member: Property, owner: Declaration, catalog: Catalog) -> str:
         raise Unreadable(f"{owner.place}: no model can have the attribute {member.name} of {owner.name}")
     name += "_" if keyword.iskeyword(name) else ""
     shape = catalog.shape(member.type, owner)
-    if member.presence == "always":
-        return f"{name}: {_annotation(shape, catalog)}"
     if member.presence == "optional" and isinstance(shape, Array):
         return f"{name}: {_annotation(shape, catalog)} = field(default_factory=list)"
-    return f"{name}: {_annotation(OrNull(shape), catalog)}" + (" = None" if member.presence == "optional" else "")
+    declared = f"{name}: {_annotation(shape if member.presence == 'always' else OrNull(shape), catalog)}"
+    is_optional = member.presence == "optional"
+    if member.name in READ_POINT and READ_POINT.issubset(each.name for each in owner.properties):
+        return f"{declared} = field({'default=None, ' if is_optional else ''}compare=False)"
+    return f"{declared} = None" if is_optional else declared
 
 
 def _annotation(shape: Shape, catalog: Catalog) -> str:

@@ -173,9 +173,9 @@ class AccountDetails(Model):
     acceptances: list[Acceptance]
     protections: list[Protection]
     lease: ActiveLease | None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class AccountFill(Model):
@@ -229,9 +229,9 @@ class AccountGreeks(Model):
     account: str
     positions: list[Greeks]
     totals: list[GreeksTotal]
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class AccountOrder(Model):
@@ -360,22 +360,22 @@ class AccountRisk(Model):
     order_count: int
     triggers: list[WaitingTrigger]
     trigger_count: int
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Block(Model):
-    height: int
+    height: int = field(compare=False)
     hash: str
     parent: str
-    state_root: str
+    state_root: str = field(compare=False)
     timestamp: datetime
     view: int
     leader: int
     leader_by: str
     transactions: list[str]
-    consistency: str
+    consistency: str = field(compare=False)
 
 
 class BlockEvent(Model):
@@ -418,9 +418,9 @@ class BookOrders(Model):
     instrument: str
     bids: list[BookOrder]
     asks: list[BookOrder]
-    height: int | None = None
-    state_root: str | None = None
-    consistency: str | None = None
+    height: int | None = field(default=None, compare=False)
+    state_root: str | None = field(default=None, compare=False)
+    consistency: str | None = field(default=None, compare=False)
 
 
 class Candle(Model):
@@ -450,9 +450,9 @@ class Candles(Model):
     candles: list[Candle]
     next: str | None
     coverage: Coverage
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Certificate(Model):
@@ -460,10 +460,10 @@ class Certificate(Model):
     verify it.
     """
 
-    height: int
+    height: int = field(compare=False)
     header: str | None = None
     header_hash: str
-    state_root: str
+    state_root: str = field(compare=False)
     message: str | None = None
     signature: str
     group_key: str | None = None
@@ -471,7 +471,7 @@ class Certificate(Model):
     epoch: int
     view: int
     certificate: str | None = None
-    consistency: str | None = None
+    consistency: str | None = field(default=None, compare=False)
 
 
 class Leg(Model):
@@ -578,16 +578,16 @@ class Genesis(Model):
     fees: Fees
     matching: GenesisMatching
     bytes: str | None = None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class GreeksEvent(Model):
     greeks: Greeks
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class GroupKeys(Model):
@@ -596,9 +596,9 @@ class GroupKeys(Model):
     generation: int
     state: str
     committee: list[str]
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class HeightSearch(Model):
@@ -609,9 +609,9 @@ class HeightSearch(Model):
     first: int
     first_time: datetime | None
     may_be_pruned: bool
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class InstrumentEvent(Model):
@@ -841,9 +841,9 @@ class Link(Model):
     link: LinkSummary
     packets: list[Packet]
     parcels: list[Parcel]
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class LiquidationEndedEvent(Model):
@@ -900,9 +900,9 @@ class Funds(Model):
 class Liquidations(Model):
     liquidations: list[Liquidation]
     funds: Funds
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class ListingRule(Model):
@@ -1000,9 +1000,9 @@ class Oracle(Model):
     round: int
     market_time: datetime
     underlyings: list[OracleUnderlying]
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class OrderHistory(Model):
@@ -1012,9 +1012,9 @@ class OrderHistory(Model):
     orders: list[AccountOrder]
     next: str | None
     coverage: Coverage
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class OrdersEvent(Model):
@@ -1045,9 +1045,9 @@ class Outages(Model):
     next_add_on_ppm: int
     next_at: datetime | None
     target_ppm: int | None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class NetworkParameter(Model):
@@ -1087,9 +1087,9 @@ class Parameters(Model):
     parameters: list[NetworkParameter]
     activations: list[Activation]
     market: MarketTerms
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class PositionMovedEvent(Model):
@@ -1192,9 +1192,9 @@ class PrivateBook(Model):
     sheet: int | None
     pending_batch: PendingBatch | None
     deadline: PrivateBookDeadline | None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class PositionProfit(Model):
@@ -1240,9 +1240,9 @@ class Profit(Model):
     totals: ProfitTotals
     reconciliation: Reconciliation
     coverage: Coverage
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class RefusalAdvice(Model):
@@ -1297,9 +1297,9 @@ class Reliability(Model):
 
     summary: str
     probes: list[ProbeDeadline]
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Sealing(Model):
@@ -1316,9 +1316,9 @@ class Sealing(Model):
     window_milliseconds: int
     queued: int
     locked: bool
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class SettlementEvent(Model):
@@ -1345,9 +1345,9 @@ class Settlements(Model):
     settlements: list[Settlement]
     next: str | None
     coverage: Coverage
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class ShardSummary(Model):
@@ -1396,9 +1396,9 @@ class Shard(Model):
     closing_marks: list[ShardMark] | None
     payout_votes: int
     paid: Decimal | None = None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class HomeLink(Model):
@@ -1415,9 +1415,9 @@ class HomeLink(Model):
 class Shards(Model):
     shards: list[ShardSummary]
     home: HomeLink | None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class SheetSeries(Model):
@@ -1476,10 +1476,10 @@ class Status(Model):
     chain_id: str
     name: str
     network: str
-    height: int
+    height: int = field(compare=False)
     view: int
     epoch: int
-    state_root: str
+    state_root: str = field(compare=False)
     group_key: str | None
     group_key_generation: int
     role: str
@@ -1506,7 +1506,7 @@ class Status(Model):
     allowance_warnings: list[str] = field(default_factory=list)
     price_warnings: list[str] = field(default_factory=list)
     warnings: list[str]
-    consistency: str
+    consistency: str = field(compare=False)
 
 
 class StopWarning(Model):
@@ -1558,9 +1558,9 @@ class Survival(Model):
     reason: str | None
     markets: list[SurvivalMarket]
     latency: SurvivalLatency
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Ticker(Model):
@@ -1581,18 +1581,18 @@ class Ticker(Model):
     best_ask: Decimal | None
     mark_price: Decimal | None
     coverage: Coverage
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Trades(Model):
     trades: list[Trade]
     next: str | None
     coverage: Coverage | None = None
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Validator(Model):
@@ -1651,9 +1651,9 @@ class WhatIf(Model):
     balances: dict[str, Decimal]
     positions: list[MarkedPosition]
     fees: Decimal
-    height: int
-    state_root: str
-    consistency: str
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class Withdrawal(Model):
@@ -1669,6 +1669,6 @@ class Withdrawal(Model):
     payable_from: datetime
     payable_until: datetime | None
     authorised: bool
-    height: int | None = None
-    state_root: str | None = None
-    consistency: str | None = None
+    height: int | None = field(default=None, compare=False)
+    state_root: str | None = field(default=None, compare=False)
+    consistency: str | None = field(default=None, compare=False)
