@@ -114,7 +114,7 @@ class ExampleTests(unittest.TestCase):
             order = Place(
                 name, "sell" if len(fills) % 3 else "buy", size, 5 if len(fills) % 3 else 50_000, time_in_force="ioc"
             )
-            taken = execute(alice, order).fills
+            taken = execute(alice, order, allow_far_price=True).fills
             fills.extend(taken)
             return taken
 

@@ -97,7 +97,8 @@ class QuoterTests(unittest.TestCase):
         order = Place(
             quote.instrument, "sell" if quote.side == "buy" else "buy", "0.01", quote.price, time_in_force="ioc"
         )
-        return any(fill["maker"] == self.maker for fill in execute(self.taker, order).document["fills"])
+        fills = execute(self.taker, order, allow_far_price=True).document["fills"]
+        return any(fill["maker"] == self.maker for fill in fills)
 
     def negotiate(self, quote: Order) -> tuple[int, str, Decimal]:
         """Fills the maker even if its lease has run out, or others quote better. Returns what it should print."""

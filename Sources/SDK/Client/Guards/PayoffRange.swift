@@ -12,9 +12,11 @@ package struct PayoffRange {
   private var lowest: Price? = 0
   private var highest: Price? = 0
 
-  /// Nil unless the legs are those of a valid combo.
+  /// Nil unless the legs, or their opposite, are those of a valid combo in some order.
   package init?(legs: [ComboLeg]) {
-    guard ComboLeg.fault(in: legs) == nil else { return nil }
+    let sorted = legs.sorted { $0.instrument < $1.instrument }
+    let opposite = sorted.map { ComboLeg(instrument: $0.instrument, ratio: 0 &- $0.ratio) }
+    guard ComboLeg.fault(in: sorted) == nil || ComboLeg.fault(in: opposite) == nil else { return nil }
     // Ratios and strikes are bounded, so nothing below can overflow.
     for expiry in Dictionary(grouping: legs, by: \.instrument.expiry).values {
       let payoffs = ([0] + expiry.map(\.instrument.strike)).map { Self.payoff(of: expiry, at: $0) }

@@ -63,11 +63,13 @@ extension NetworkTests {
 
     private func expectFirstReceiptForRetry(on devnet: Devnet) async throws {
       let seller = try await trader("maker1", at: devnet.socket(0), devnet)
-      let buyer = try await trader("maker2", at: devnet.socket(0), devnet)
+      var buyer = try await trader("maker2", at: devnet.socket(0), devnet)
       let generous: [TradeAction] = [.place(.buy, 1, of: Self.call, at: 3650, timeInForce: .immediateOrCancel)]
       let asks: [TradeAction] = [.place(.sell, 1, of: Self.call, at: 400), .place(.sell, 1, of: Self.call, at: 3000)]
       _ = try await Self.atFreshPrices { try await seller.submit(asks) }
+      buyer.allowsFarPrices = true
       let first = try await Self.atFreshPrices { try await buyer.submit(generous, clientID: 41) }
+      buyer.allowsFarPrices = false
       let second = try await buyer.submit(generous, clientID: 41)
       #expect(first.fills.count == 1 && second.height == first.height)
 
@@ -117,6 +119,7 @@ extension NetworkTests {
       let unread = #expect(throws: NovationError.self) { try maker.sign([.place(.buy, 1, of: Self.call, at: 100)]) }
       #expect(String(describing: unread).contains("no recent marks"))
       _ = proxy.takeRequests()
+      let start = ContinuousClock.now
       for price: FixedDecimal in [100, 110, 120] {
         let placed = try await Self.atFreshPrices {
           try await maker.submit([.place(.buy, 1, of: Self.call, at: price)])
@@ -125,7 +128,9 @@ extension NetworkTests {
         _ = try await Self.atFreshPrices { try await maker.submit([.amend(order: id, price: price + 1)]) }
       }
       let reads = proxy.takeRequests().filter { $0.method == "GET" }.map(\.path)
-      #expect(reads == ["/v1/instruments/\(Self.call)"])
+      // A mark and an order are each remembered for five seconds.
+      let renewals = 2 * Int((ContinuousClock.now - start) / .seconds(5))
+      #expect(reads.first == "/v1/instruments/\(Self.call)" && reads.count <= 1 + renewals, "\(reads)")
       #expect(throws: NovationError.self) { try maker.sign([.place(.buy, 1, of: Self.call, at: 3650)]) }
     }
 
