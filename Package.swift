@@ -165,7 +165,7 @@ area("SDK") {
   // The openings and signed states that a member and its clients keep, and batch building
   module("BookWallet", uses: ["Client"], .unoptimised)
   // The types that both library products share
-  module("NovationTypes", uses: ["Platform"])
+  module("NovationTypes", uses: ["APIModel"])
   // Library product: a stable API over `Verifier`
   module("NovationVerifier", uses: ["NovationTypes", "Verifier"])
   // Library product: a stable API over `Client`

@@ -1,8 +1,8 @@
 // The stream of an account's own orders and fills.
 
+import APIModel
 import Client
 public import NovationTypes
-import Platform
 
 /// One final change to an account's orders or positions.
 public struct AccountEvent: Sendable, Hashable {
@@ -22,12 +22,20 @@ public struct AccountEvent: Sendable, Hashable {
   public let cursor: String
 
   /// Nil for a position in the stream, and for a kind of event that this version does not know.
-  init?(_ event: ServerSentEvent) throws(MalformedField) {
-    guard let cursor: String = event.id, event.event == "fill" || event.event == "order" else { return nil }
-    let fields: DocumentFields = DocumentFields(JSONText.parse(JSONValue.self, Array(event.data.utf8)) ?? .null)
-    change = event.event == "fill" ? .fill(try Fill(fields)) : .order(try Order(fields))
-    height = try fields.number("height")
+  init?(_ event: ServerSentEvent) throws {
+    guard let cursor = event.id else { return nil }
     self.cursor = cursor
+    switch event.event {
+    case "fill":
+      let fill = try event.decoded(as: AccountFillDocument.self)
+      change = .fill(try Fill(fill))
+      height = fill.height
+    case "order":
+      let order = try event.decoded(as: AccountOrderDocument.self)
+      change = .order(try Order(order))
+      height = order.height
+    default: return nil
+    }
   }
 }
 

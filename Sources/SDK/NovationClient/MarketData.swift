@@ -1,3 +1,4 @@
+import APIModel
 public import NovationTypes
 
 /// A listed contract and its present prices, in dollars.
@@ -15,13 +16,13 @@ public struct Instrument: Sendable, Hashable {
   /// The lowest ask in the book.
   public let bestAsk: FixedDecimal?
 
-  init(_ fields: DocumentFields) throws(MalformedField) {
-    contract = try Contract(fields)
-    isOpen = try fields.text("state") == "open"
-    markPrice = fields.has("markPrice") ? try fields.decimal("markPrice") : nil
-    index = fields.has("index") ? try fields.decimal("index") : nil
-    bestBid = fields.has("bestBid") ? try fields.decimal("bestBid") : nil
-    bestAsk = fields.has("bestAsk") ? try fields.decimal("bestAsk") : nil
+  init(_ instrument: InstrumentDocument) throws(MalformedField) {
+    contract = try Contract(instrument)
+    isOpen = instrument.state == "open"
+    markPrice = try instrument.markPrice?.asDecimal
+    index = try instrument.index?.asDecimal
+    bestBid = try instrument.bestBid?.asDecimal
+    bestAsk = try instrument.bestAsk?.asDecimal
   }
 }
 
@@ -34,9 +35,9 @@ public struct Book: Sendable, Hashable {
     /// Contracts.
     public let quantity: FixedDecimal
 
-    init(_ fields: DocumentFields) throws(MalformedField) {
-      price = try fields.decimal("price")
-      quantity = try fields.decimal("quantity")
+    init(_ level: BookDocument.Level) throws(MalformedField) {
+      price = try level.price.asDecimal
+      quantity = try level.quantity.asDecimal
     }
   }
 
@@ -47,10 +48,10 @@ public struct Book: Sendable, Hashable {
   /// The block after which it was read.
   public let height: UInt64
 
-  init(_ fields: DocumentFields) throws(MalformedField) {
-    bids = try fields.list("bids", Level.init)
-    asks = try fields.list("asks", Level.init)
-    height = try fields.number("height")
+  init(_ book: BookDocument) throws(MalformedField) {
+    bids = try book.bids.map(Level.init)
+    asks = try book.asks.map(Level.init)
+    height = book.height
   }
 }
 
@@ -75,16 +76,18 @@ public struct Account: Sendable, Hashable {
   /// The JSON that this was read from. Give it to `OfflineVerifier` if it has a proof.
   public let document: [UInt8]
 
-  init(_ fields: DocumentFields, document: [UInt8]) throws(MalformedField) {
-    holdings = try Holdings(fields)
-    equity = try fields.object("margin").decimal("equity")
-    initialMargin = try fields.object("margin").decimal("initial")
-    maintenanceMargin = try fields.object("margin").decimal("maintenance")
-    stopLevel = fields.object("margin").has("stopLevel") ? try fields.object("margin").decimal("stopLevel") : nil
-    let margin = fields.object("margin")
-    withdrawable = margin.has("withdrawable") ? try margin.decimal("withdrawable") : nil
-    withdrawableLimitedBy = margin.has("withdrawableLimitedBy") ? try margin.text("withdrawableLimitedBy") : nil
-    height = try fields.number("height")
+  init(_ account: AccountDocument, document: [UInt8]) throws(MalformedField) {
+    let positions = try account.positions.map { held throws(MalformedField) in
+      try Position(instrument: held.instrument, quantity: held.quantity, averagePrice: held.averagePrice)
+    }
+    holdings = try Holdings(balances: account.balances, positions: positions, orders: account.orders)
+    equity = try account.margin.equity.asDecimal
+    initialMargin = try account.margin.initial.asDecimal
+    maintenanceMargin = try account.margin.maintenance.asDecimal
+    stopLevel = try account.margin.stopLevel?.asDecimal
+    withdrawable = try account.margin.withdrawable?.asDecimal
+    withdrawableLimitedBy = account.margin.withdrawableLimitedBy
+    height = account.height
     self.document = document
   }
 }

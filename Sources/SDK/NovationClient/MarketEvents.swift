@@ -1,9 +1,9 @@
 // The stream of listings, halts, expiries and Greeks.
 
+import APIModel
 import Client
 public import FoundationEssentials
 public import NovationTypes
-import Platform
 
 /// One final change to what can be quoted.
 public struct MarketEvent: Sendable, Hashable {
@@ -27,28 +27,34 @@ public struct MarketEvent: Sendable, Hashable {
   public let cursor: String
 
   /// Nil for a position in the stream, and for a kind of event that this version does not know.
-  init?(_ event: ServerSentEvent) throws(MalformedField) {
-    let fields = DocumentFields(JSONText.parse(JSONValue.self, Array(event.data.utf8)) ?? .null)
-    guard let cursor = event.id, let change = try Self.change(event.event, fields) else { return nil }
-    height = try fields.number("height")
-    (self.change, self.cursor) = (change, cursor)
-  }
-
-  private static func change(_ name: String?, _ fields: DocumentFields) throws(MalformedField) -> Change? {
-    switch name {
-    case "instrument": try .instrument(name: fields.text("instrument"), state: fields.text("state"))
+  init?(_ event: ServerSentEvent) throws {
+    guard let cursor = event.id else { return nil }
+    self.cursor = cursor
+    switch event.event {
+    case "instrument":
+      let listed = try event.decoded(as: InstrumentEventDocument.self)
+      change = .instrument(name: listed.instrument, state: listed.state)
+      height = listed.height
     case "measure":
-      try .measure(
-        underlying: fields.text("underlying"), kind: fields.text("kind"), source: fields.text("source"),
-        isInForce: fields.text("state") == "imposed")
+      let measure = try event.decoded(as: MeasureDocument.self)
+      guard let state = measure.state, let since = measure.height else {
+        throw MalformedField("a measure's event lacks its state or height")
+      }
+      change = .measure(
+        underlying: measure.underlying, kind: measure.kind, source: measure.source, isInForce: state == "imposed")
+      height = since
     case "settlement":
-      try .settlement(
-        underlying: fields.text("underlying"), expiry: fields.time("expiry"), price: fields.decimal("price"))
+      let settled = try event.decoded(as: SettlementEventDocument.self)
+      change = try .settlement(
+        underlying: settled.underlying, expiry: settled.expiry.asTime, price: settled.price.asDecimal)
+      height = settled.height
     case "expiryGreeks":
-      try .greeks(
-        underlying: fields.text("underlying"), expiry: fields.time("expiry"),
-        instruments: fields.list("instruments", MarkedInstrument.init))
-    default: nil
+      let greeks = try event.decoded(as: ExpiryGreeksDocument.self)
+      change = try .greeks(
+        underlying: greeks.underlying, expiry: greeks.expiry.asTime,
+        instruments: greeks.instruments.map(MarkedInstrument.init))
+      height = greeks.height
+    default: return nil
     }
   }
 }
@@ -76,20 +82,17 @@ public struct MarkedInstrument: Sendable, Hashable {
   /// The change of the price over the next day.
   public let thetaPerDay: Double?
 
-  init(_ fields: DocumentFields) throws(MalformedField) {
-    func number(_ key: String) throws(MalformedField) -> Double? {
-      fields.has(key) ? Double(try fields.text(key)) : nil
-    }
-    name = try fields.text("instrument")
-    isOpen = try fields.text("state") == "open"
-    tick = try fields.decimal("tick")
-    lot = try fields.decimal("lot")
-    markPrice = fields.has("markPrice") ? try fields.decimal("markPrice") : nil
-    volatility = try number("volatility")
-    delta = try number("delta")
-    gamma = try number("gamma")
-    vegaPerPoint = try number("vegaPerPoint")
-    thetaPerDay = try number("thetaPerDay")
+  init(_ row: ExpiryGreeksDocument.Mark) throws(MalformedField) {
+    name = row.instrument
+    isOpen = row.state == "open"
+    tick = try row.tick.asDecimal
+    lot = try row.lot.asDecimal
+    markPrice = try row.markPrice?.asDecimal
+    volatility = row.volatility.flatMap { Double($0) }
+    delta = row.delta.flatMap { Double($0) }
+    gamma = row.gamma.flatMap { Double($0) }
+    vegaPerPoint = row.vegaPerPoint.flatMap { Double($0) }
+    thetaPerDay = row.thetaPerDay.flatMap { Double($0) }
   }
 }
 

@@ -1,3 +1,4 @@
+import APIModel
 import Client
 public import NovationTypes
 import Platform
@@ -67,22 +68,21 @@ public struct NodeClient: Sendable {
 
   /// All listed options and futures.
   public func instruments() async throws(NovationError) -> [Instrument] {
-    try await read(RequestPath("instruments")) { fields, _ throws(MalformedField) in
-      try fields.list("instruments", Instrument.init)
+    try await read(RequestPath("instruments")) { (list: InstrumentsDocument, _) in
+      try list.instruments.map(Instrument.init)
     }
   }
 
   /// The option or future with a name such as `BTC-27MAR26-100000-C`.
   public func instrument(_ name: String) async throws(NovationError) -> Instrument {
-    try await read(RequestPath("instruments", name)) { fields, _ throws(MalformedField) in
-      try Instrument(fields.object("instrument"))
+    try await read(RequestPath("instruments", name)) { (one: InstrumentReadDocument, _) in
+      try Instrument(one.instrument)
     }
   }
 
   /// The best `depth` prices on each side of an instrument's or a combo's book.
   public func book(_ name: String, depth: Int = 10) async throws(NovationError) -> Book {
-    try await read(RequestPath("books", name).with("depth", String(depth))) { fields, _ throws(MalformedField) in
-      try Book(fields)
+    try await read(RequestPath("books", name).with("depth", String(depth))) { (book: BookDocument, _) in try Book(book)
     }
   }
 
@@ -96,11 +96,10 @@ public struct NodeClient: Sendable {
   public func receipt(of transaction: String, withProof: Bool? = nil) async throws(NovationError) -> Receipt? {
     guard let hash: Digest = try Self.bytes32(transaction, "transaction hash") else { return nil }
     let (api, wait) = submitter(withProof: withProof)
-    var document: JSONValue
+    var answer: [UInt8]
     do throws(NovationError) {
-      document = try await self.document(
-        at: RequestPath("transactions", transaction).with("proof", wait == .proven ? "true" : nil)
-      ).json
+      answer = try await body(
+        at: RequestPath("transactions", transaction).with("proof", wait == .proven ? "true" : nil))
     } catch {
       if case .refused(let code, let reason) = error, ["unknown", "notCertified"].contains(code) {
         throw .outcomeUnknown(transaction: transaction, reason: reason)
@@ -110,36 +109,37 @@ public struct NodeClient: Sendable {
     }
     do throws(CommandFailure) {
       if wait == .proven {
-        document = try await api.provenReceipt(DocumentFields(document).json, of: hash, timeout: timeout).json
+        answer = try await api.provenReceipt(answer, of: hash, timeout: timeout).bytes
       }
     } catch {
       throw .outcomeUnknown(transaction: transaction, reason: error.description)
     }
-    let fields = DocumentFields(document)
-    do throws(MalformedField) {
-      return fields.has("height") ? try Receipt(fields, document: fields.json) : nil
+    do {
+      let receipt = try JSONText.read(ReceiptDocument.self, answer)
+      return receipt.height == nil ? nil : try Receipt(receipt, json: JSONText.read(JSONValue.self, answer))
     } catch {
-      throw NovationError(error)
+      throw NovationError(malformed: error)
     }
   }
 
   /// The node's latest final block.
   func height() async throws(NovationError) -> UInt64 {
-    try await read(RequestPath("status")) { fields, _ throws(MalformedField) in try fields.number("height") }
+    try await read(RequestPath("status")) { (network: NodeAPI.NetworkProgress, _) in network.height }
   }
 
-  private func read<Value>(_ path: RequestPath, _ make: (DocumentFields, [UInt8]) throws(MalformedField) -> Value)
+  /// `make` gets the document, and the bytes that it was decoded from.
+  private func read<Document: Decodable, Value>(_ path: RequestPath, _ make: (Document, [UInt8]) throws -> Value)
     async throws(NovationError) -> Value
   {
-    let (json, bytes) = try await document(at: path)
-    do throws(MalformedField) {
-      return try make(DocumentFields(json), bytes)
+    let bytes = try await body(at: path)
+    do {
+      return try make(try JSONText.read(Document.self, bytes), bytes)
     } catch {
-      throw NovationError(error)
+      throw NovationError(malformed: error)
     }
   }
 
-  private func document(at path: RequestPath) async throws(NovationError) -> (json: JSONValue, bytes: [UInt8]) {
+  private func body(at path: RequestPath) async throws(NovationError) -> [UInt8] {
     let target: String = path.with("timeout", String(timeout.components.seconds)).description
     let reply: HTTPReply
     do throws(ClientError) {
@@ -148,10 +148,7 @@ public struct NodeClient: Sendable {
       throw NovationError(reading: error)
     }
     guard reply.status == 200 else { throw NovationError(refusal: reply) }
-    guard let document: JSONValue = JSONText.parse(JSONValue.self, reply.body) else {
-      throw .badResponse("the response is not JSON")
-    }
-    return (document, reply.body)
+    return reply.body
   }
 
   private static func client(_ address: Address) throws(NovationError) -> HTTPClient {

@@ -50,5 +50,5 @@ public enum NovationError: Error, Hashable, CustomStringConvertible {
       failure.code == .unreachable ? .unreachable(failure.message) : .refused(code: code, message: failure.description)
   }
 
-  init(_ error: MalformedField) { self = .badResponse("the response is malformed: \(error)") }
+  init(malformed error: any Error) { self = .badResponse("the response is malformed: \(error)") }
 }

@@ -2,6 +2,7 @@
 
 import Client
 import NovationTypes
+import Platform
 import Synchronization
 
 struct ResumingStream: Sendable {
@@ -13,15 +14,15 @@ struct ResumingStream: Sendable {
     fileprivate var cursor: String
 
     /// The next event that `decode` knows; nil once the task is cancelled.
-    mutating func next<Event>(_ decode: (ServerSentEvent) throws(MalformedField) -> Event?) async throws(NovationError)
+    mutating func next<Event>(_ decode: (ServerSentEvent) throws -> Event?) async throws(NovationError)
       -> Event?
     {
       while let received = try await receive() {
         cursor = received.id ?? cursor
-        do throws(MalformedField) {
+        do {
           if let event = try decode(received) { return event }
         } catch {
-          throw NovationError(error)
+          throw NovationError(malformed: error)
         }
       }
       return nil
@@ -98,4 +99,10 @@ struct ResumingStream: Sendable {
 
   /// Call it once.
   func reader() -> Reader { Reader(source: source, connection: connection.makeAsyncIterator(), cursor: cursor) }
+}
+
+extension ServerSentEvent {
+  func decoded<Document: Decodable>(as type: Document.Type) throws(JSONFault) -> Document {
+    try JSONText.read(type, Array(data.utf8))
+  }
 }

@@ -52,7 +52,6 @@ extension NodeClient {
 extension NodeAPI.Submission {
   /// The receipt of a transaction that executed. Every other result is thrown.
   func executedReceipt() throws(NovationError) -> Receipt {
-    let fields: DocumentFields = DocumentFields(json)
     let hash: String = printable(receipt.duplicateOf ?? receipt.transaction)
     guard receipt.status == "final" || receipt.status == "rejected" else {
       throw .outcomeUnknown(transaction: hash, reason: failure?.message ?? "it is not final yet")
@@ -64,7 +63,7 @@ extension NodeAPI.Submission {
     }
     let result: Receipt
     do throws(MalformedField) {
-      result = try Receipt(fields, document: fields.json)
+      result = try Receipt(receipt, json: json)
     } catch {
       throw .outcomeUnknown(transaction: hash, reason: "the receipt is malformed: \(error)")
     }

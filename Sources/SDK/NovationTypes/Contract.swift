@@ -1,3 +1,4 @@
+package import APIModel
 public import FoundationEssentials
 
 /// The terms of an option or a future.
@@ -26,14 +27,28 @@ public struct Contract: Sendable, Hashable {
   /// The underlying's price at expiry, once the contract is settled.
   public let settlementPrice: FixedDecimal?
 
-  package init(_ fields: DocumentFields) throws(MalformedField) {
-    name = try fields.text("name")
-    underlying = try fields.text("underlying")
-    kind = try fields.name("kind")
-    expiry = try fields.time("expiry")
-    strike = fields.has("strike") ? try fields.decimal("strike") : nil
-    tick = try fields.decimal("tick")
-    lot = try fields.decimal("lot")
-    settlementPrice = fields.has("settlementPrice") ? try fields.decimal("settlementPrice") : nil
+  package init(_ terms: some ContractTerms) throws(MalformedField) {
+    name = terms.name
+    underlying = terms.underlying
+    kind = try terms.kind.asName(of: Kind.self)
+    expiry = try terms.expiry.asTime
+    strike = try terms.strike?.asDecimal
+    tick = try terms.tick.asDecimal
+    lot = try terms.lot.asDecimal
+    settlementPrice = try terms.settlementPrice?.asDecimal
   }
 }
+
+/// The members of an instrument's document that its proof covers too.
+package protocol ContractTerms {
+  var name: String { get }
+  var underlying: String { get }
+  var kind: String { get }
+  var expiry: String { get }
+  var strike: String? { get }
+  var tick: String { get }
+  var lot: String { get }
+  var settlementPrice: String? { get }
+}
+
+extension InstrumentDocument: ContractTerms {}

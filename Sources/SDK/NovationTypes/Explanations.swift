@@ -2,32 +2,31 @@
 //
 // No proof covers any of this. It must never hide the outcome of a transaction, so whatever is malformed counts as absent.
 
+import APIModel
 import Platform
 
 // These are read from the document when they are asked for, so a receipt stays equal to its verified form.
 extension Receipt {
   /// The node's sentence for `rejection`. Like `hint`, it is for people and can change.
-  public var message: String? { words("message") }
+  public var message: String? { words(\.message) }
 
   /// What to do about `rejection`, if the node has advice.
-  public var hint: String? { words("hint") }
+  public var hint: String? { words(\.hint) }
 
   /// The limit that the first rejected action or order broke. Only the answer to a submission can have it.
-  public var figures: RejectionFigures? { try? RejectionFigures(fields.object("figures")) }
+  public var figures: RejectionFigures? { decoded?.figures.map(RejectionFigures.init) }
 
   /// Stop and take-profit orders that outlast a position which the transaction closed or opened. Only the answer to a
   /// submission has them.
-  public var stopWarnings: [StopWarning] { (try? fields.list("stopWarnings", StopWarning.init)) ?? [] }
+  public var stopWarnings: [StopWarning] { (try? decoded?.stopWarnings?.map(StopWarning.init)) ?? [] }
 
-  private var fields: DocumentFields { DocumentFields(JSONText.parse(JSONValue.self, document) ?? .null) }
+  private var decoded: ReceiptDocument? { JSONText.parse(ReceiptDocument.self, document) }
 
   /// A proof fixes the words of an error, so the node then puts better ones into `advice`.
-  private func words(_ key: String) -> String? {
-    let error = fields.object("error")
-    guard let text = try? (error.has("advice") ? error.object("advice") : error).text(key), !text.isEmpty else {
-      return nil
-    }
-    return printable(text)
+  private func words(_ part: (RefusalAdvice) -> String) -> String? {
+    guard let error = decoded?.error else { return nil }
+    let text = part(error.advice ?? RefusalAdvice(message: error.message, hint: error.hint))
+    return text.isEmpty ? nil : printable(text)
   }
 }
 
@@ -56,18 +55,18 @@ public struct RejectionFigures: Sendable, Hashable {
   /// The figures as text for people.
   public let summary: String?
 
-  init(_ fields: DocumentFields) throws(MalformedField) {
-    action = Int(clamping: try fields.number("action"))
-    instrument = try? fields.text("instrument")
-    tick = try? fields.decimal("tick")
-    lot = try? fields.decimal("lot")
-    markPrice = try? fields.decimal("markPrice")
-    requiredMargin = try? fields.decimal("requiredMargin")
-    equity = try? fields.decimal("equity")
-    shortfall = try? fields.decimal("shortfall")
-    balance = try? fields.decimal("balance")
-    withdrawable = try? fields.decimal("withdrawable")
-    summary = (try? fields.text("summary")).map { printable($0) }
+  init(_ figures: RejectionFiguresDocument) {
+    action = Int(figures.action)
+    instrument = figures.instrument
+    tick = try? figures.tick?.asDecimal
+    lot = try? figures.lot?.asDecimal
+    markPrice = try? figures.markPrice?.asDecimal
+    requiredMargin = try? figures.requiredMargin?.asDecimal
+    equity = try? figures.equity?.asDecimal
+    shortfall = try? figures.shortfall?.asDecimal
+    balance = try? figures.balance?.asDecimal
+    withdrawable = try? figures.withdrawable?.asDecimal
+    summary = figures.summary.map { printable($0) }
   }
 }
 
@@ -92,11 +91,11 @@ public struct StopWarning: Sendable, Hashable {
   /// The same as text for people.
   public let message: String
 
-  init(_ fields: DocumentFields) throws(MalformedField) {
-    instrument = try fields.text("instrument")
-    kind = try fields.name("kind")
-    onceFilled = try fields.flag("onceFilled")
-    orders = try fields.numbers("orders")
-    message = printable(try fields.text("message"))
+  init(_ warning: StopWarningDocument) throws(MalformedField) {
+    instrument = warning.instrument
+    kind = try warning.kind.rawValue.asName(of: Kind.self)
+    onceFilled = warning.onceFilled
+    orders = try warning.orders.map { id throws(MalformedField) in try id.asID }
+    message = printable(warning.message)
   }
 }

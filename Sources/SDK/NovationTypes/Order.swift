@@ -1,3 +1,5 @@
+package import APIModel
+
 /// The direction of an order or a fill.
 public enum Side: String, Sendable, Codable {
   case buy
@@ -56,16 +58,32 @@ public struct Order: Sendable, Hashable {
     func hash(into _: inout Hasher) {}
   }
 
-  package init(_ fields: DocumentFields) throws(MalformedField) {
-    id = try fields.number("id")
-    clientID = fields.has("clientId") ? try fields.number("clientId") : nil
-    instrument = try fields.text("instrument")
-    side = try fields.name("side")
-    price = try fields.decimal("price")
-    filled = try fields.decimal("filled")
-    total = Unproven(value: fields.has("totalFilled") ? try fields.decimal("totalFilled") : nil)
-    remaining = try fields.decimal("remaining")
-    state = try fields.name("state")
+  package init(_ order: OrderDocument) throws(MalformedField) {
+    id = try order.id.asID
+    clientID = try order.clientId?.asID
+    instrument = order.instrument
+    side = try order.side.asName(of: Side.self)
+    price = try order.price.asDecimal
+    filled = try order.filled.asDecimal
+    total = Unproven(value: try order.totalFilled?.asDecimal)
+    remaining = try order.remaining.asDecimal
+    state = OrderState(rawValue: order.state)
+  }
+
+  /// From an event of an account's stream.
+  package init(_ order: AccountOrderDocument) throws(MalformedField) {
+    guard let side = order.side, let price = order.price else {
+      throw MalformedField("an order lacks its side or price")
+    }
+    id = try order.id.asID
+    clientID = try order.clientId?.asID
+    instrument = order.instrument
+    self.side = try side.asName(of: Side.self)
+    self.price = try price.asDecimal
+    filled = try order.filled.asDecimal
+    total = Unproven(value: nil)
+    remaining = try order.remaining.asDecimal
+    state = OrderState(rawValue: order.state)
   }
 }
 
@@ -78,10 +96,10 @@ public struct Position: Sendable, Hashable {
   /// The average entry price.
   public let averagePrice: FixedDecimal
 
-  package init(_ fields: DocumentFields) throws(MalformedField) {
-    instrument = try fields.text("instrument")
-    quantity = try fields.decimal("quantity")
-    averagePrice = try fields.decimal("averagePrice")
+  package init(instrument: String, quantity: String, averagePrice: String) throws(MalformedField) {
+    self.instrument = instrument
+    self.quantity = try quantity.asDecimal
+    self.averagePrice = try averagePrice.asDecimal
   }
 }
 
@@ -94,9 +112,10 @@ public struct Holdings: Sendable, Hashable {
   /// Open orders and quotes.
   public let orders: [Order]
 
-  package init(_ fields: DocumentFields) throws(MalformedField) {
-    cash = try fields.object("balances").decimal("USD")
-    positions = try fields.list("positions", Position.init)
-    orders = try fields.list("orders", Order.init)
+  package init(balances: [String: String], positions: [Position], orders: [OrderDocument]) throws(MalformedField) {
+    guard let dollars = balances["USD"] else { throw MalformedField("the account has no balance in USD") }
+    cash = try dollars.asDecimal
+    self.positions = positions
+    self.orders = try orders.map(Order.init)
   }
 }

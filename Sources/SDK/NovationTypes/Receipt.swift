@@ -1,3 +1,6 @@
+package import APIModel
+package import Platform
+
 /// One trade of an account.
 public struct Fill: Sendable, Hashable {
   /// The instrument's name.
@@ -15,14 +18,25 @@ public struct Fill: Sendable, Hashable {
   /// The account of the resting order. Only receipts have it.
   public let maker: String?
 
-  package init(_ fields: DocumentFields) throws(MalformedField) {
-    instrument = try fields.text("instrument")
-    side = fields.has("side") ? try fields.name("side") as Side : nil
-    price = try fields.decimal("price")
-    quantity = try fields.decimal("quantity")
-    fee = fields.has("fee") ? try fields.decimal("fee") : nil
-    order = fields.has("order") ? try fields.number("order") : nil
-    maker = fields.has("maker") ? try fields.text("maker") : nil
+  init(_ fill: FillDocument) throws(MalformedField) {
+    instrument = fill.instrument
+    side = try fill.side.asName(of: Side.self)
+    price = try fill.price.asDecimal
+    quantity = try fill.quantity.asDecimal
+    fee = try fill.fee.asDecimal
+    order = try fill.order?.asID
+    maker = fill.maker
+  }
+
+  /// From an event of an account's stream.
+  package init(_ fill: AccountFillDocument) throws(MalformedField) {
+    instrument = fill.instrument
+    side = try fill.side.asName(of: Side.self)
+    price = try fill.price.asDecimal
+    quantity = try fill.quantity.asDecimal
+    fee = try fill.fee.asDecimal
+    order = try fill.order?.asID
+    maker = nil
   }
 }
 
@@ -37,11 +51,11 @@ public struct Payment: Sendable, Hashable {
   /// The id of the account that is paid, if the action has two.
   public let recipient: String?
 
-  init(_ fields: DocumentFields) throws(MalformedField) {
-    kind = try fields.text("kind")
-    amount = try fields.decimal("amount")
-    account = try fields.text("account")
-    recipient = fields.has("recipient") ? try fields.text("recipient") : nil
+  init(_ payment: PaymentDocument) throws(MalformedField) {
+    kind = payment.kind
+    amount = try payment.amount.asDecimal
+    account = payment.account
+    recipient = payment.recipient
   }
 }
 
@@ -66,15 +80,15 @@ public struct Receipt: Sendable, Hashable {
     /// A deposit with which the remaining contracts have room, as in `Receipt.deposit`.
     public let deposit: FixedDecimal?
 
-    init(_ fields: DocumentFields) throws(MalformedField) {
-      id = try fields.number("id")
-      instrument = try fields.text("instrument")
-      filled = try fields.decimal("filled")
-      remaining = try fields.decimal("remaining")
-      state = try fields.name("state")
-      reason = fields.has("error") ? try fields.text("error") : nil
-      rule = fields.has("rule") ? try fields.text("rule") : nil
-      deposit = fields.has("deposit") ? try fields.decimal("deposit") : nil
+    init(_ order: ReceiptOrderDocument) throws(MalformedField) {
+      id = try order.id.asID
+      instrument = order.instrument
+      filled = try order.filled.asDecimal
+      remaining = try order.remaining.asDecimal
+      state = OrderState(rawValue: order.state)
+      reason = order.error
+      rule = order.rule
+      deposit = try order.deposit?.asDecimal
     }
   }
 
@@ -110,22 +124,22 @@ public struct Receipt: Sendable, Hashable {
     func hash(into _: inout Hasher) {}
   }
 
-  package init(_ fields: DocumentFields, document: [UInt8]) throws(MalformedField) {
-    transaction = try fields.text("transaction")
-    height = try fields.number("height")
-    rejection = try fields.text("status") == "final" ? nil : try fields.object("error").text("code")
-    rule = fields.object("error").has("rule") ? try fields.object("error").text("rule") : nil
-    deposit = fields.object("error").has("deposit") ? try fields.object("error").decimal("deposit") : nil
-    duplicateOf = fields.has("duplicateOf") ? try fields.text("duplicateOf") : nil
-    orders = try fields.list("orders", OrderResult.init)
-    fills = try fields.list("fills", Fill.init)
-    unproven = Unproven(payments: fields.has("payments") ? try fields.list("payments", Payment.init) : [])
-    let refused: [(Int, String)] = fields.has("refused") ? try fields.list("refused", Self.rejectedAction) : []
+  /// - Parameter json: The same receipt as it is printed.
+  package init(_ receipt: ReceiptDocument, json: JSONValue) throws(MalformedField) {
+    let isExecuted = receipt.status == "final"
+    guard let height = receipt.height else { throw MalformedField("the receipt has no height") }
+    guard isExecuted || receipt.error != nil else { throw MalformedField("the rejection has no code") }
+    transaction = receipt.transaction
+    self.height = height
+    rejection = isExecuted ? nil : receipt.error?.code
+    rule = receipt.error?.rule
+    deposit = try receipt.error?.deposit?.asDecimal
+    duplicateOf = receipt.duplicateOf
+    orders = try receipt.orders.map(OrderResult.init)
+    fills = try receipt.fills.map(Fill.init)
+    unproven = Unproven(payments: try (receipt.payments ?? []).map(Payment.init))
+    let refused = (receipt.refused ?? []).map { (Int($0.action), $0.error.code) }
     rejectedActions = Dictionary(refused) { first, _ in first }
-    self.document = document
-  }
-
-  private static func rejectedAction(_ fields: DocumentFields) throws(MalformedField) -> (Int, String) {
-    (Int(clamping: try fields.number("action")), try fields.object("error").text("code"))
+    document = Array(JSONText.render(json, pretty: false).utf8)
   }
 }

@@ -1,3 +1,4 @@
+import APIModel
 public import NovationTypes
 import Platform
 import Primitives
@@ -31,7 +32,7 @@ public struct OfflineVerifier: Sendable {
 
   /// The block that a certificate makes final.
   public func certificate(in document: some Collection<UInt8>) throws(VerificationError) -> CertifiedBlock {
-    try prove(.certificate, in: document) { _ in }.block
+    try Self.read(try report(of: .certificate, in: document)) { (_: CertificateDocument) in }.block
   }
 
   /// What the transaction with this hash did. A rejection can be proven too, so check `rejection`. One with the code
@@ -39,8 +40,10 @@ public struct OfflineVerifier: Sendable {
   public func receipt(of transaction: String, in document: some Collection<UInt8>) throws(VerificationError)
     -> Proven<Receipt>
   {
-    try prove(.receipt, about: (["transaction"], transaction), in: document) { fields throws(MalformedField) in
-      try Receipt(fields, document: fields.json)
+    let report = try report(of: .receipt, in: document)
+    return try Self.read(report) { (receipt: ReceiptDocument) in
+      try Self.require(receipt.transaction, toBe: transaction)
+      return try Receipt(receipt, json: report.values)
     }
   }
 
@@ -48,14 +51,23 @@ public struct OfflineVerifier: Sendable {
   public func holdings(of account: String, in document: some Collection<UInt8>) throws(VerificationError)
     -> Proven<Holdings>
   {
-    try prove(.account, about: (["account"], Self.id(of: account)), in: document, Holdings.init)
+    let id = try Self.id(of: account)
+    return try Self.read(try report(of: .account, in: document)) { (proven: ProvenAccount) in
+      try Self.require(proven.account, toBe: id)
+      let positions = try proven.positions.map {
+        try Position(instrument: $0.instrument, quantity: $0.quantity, averagePrice: $0.averagePrice)
+      }
+      return try Holdings(balances: proven.balances, positions: positions, orders: proven.orders)
+    }
   }
 
   /// An open order of this account.
   public func order(of account: String, in document: some Collection<UInt8>) throws(VerificationError) -> Proven<Order>
   {
-    try prove(.order, about: (["account"], Self.id(of: account)), in: document) { fields throws(MalformedField) in
-      try Order(fields.object("order"))
+    let id = try Self.id(of: account)
+    return try Self.read(try report(of: .order, in: document)) { (proven: ProvenOrder) in
+      try Self.require(proven.account, toBe: id)
+      return try Order(proven.order)
     }
   }
 
@@ -63,8 +75,9 @@ public struct OfflineVerifier: Sendable {
   public func contract(named name: String, in document: some Collection<UInt8>) throws(VerificationError)
     -> Proven<Contract>
   {
-    try prove(.instrument, about: (["instrument", "name"], name), in: document) { fields throws(MalformedField) in
-      try Contract(fields.object("instrument"))
+    try Self.read(try report(of: .instrument, in: document)) { (proven: ProvenInstrument) in
+      try Self.require(proven.instrument.name, toBe: name)
+      return try Contract(proven.instrument)
     }
   }
 
@@ -74,41 +87,61 @@ public struct OfflineVerifier: Sendable {
     }
   }
 
-  /// `subject`: the path of the proven field that says what the document is about, and the value that it must have.
-  private func prove<Value>(
-    _ kind: ProofReport.Kind, about subject: (path: [String], value: String)? = nil,
-    in document: some Collection<UInt8>, _ read: (DocumentFields) throws(MalformedField) -> Value
-  ) throws(VerificationError) -> Proven<Value> {
-    let report: ProofReport = try verify(document)
-    guard report.kind == kind else {
-      throw VerificationError(description: "the proof is of kind \(report.kind.rawValue), not \(kind.rawValue)")
-    }
-    if let subject {
-      let proven: String = subject.path.reduce(report.values) { $0[$1] ?? .null }.string ?? ""
-      guard proven.lowercased() == subject.value.lowercased() else {
-        throw VerificationError(description: "the proof is about \(proven), not \(printable(subject.value))")
-      }
-    }
-    do throws(MalformedField) {
-      let state: DocumentFields = DocumentFields([
-        "stateRoot": report.stateRoot.map(JSONValue.string) ?? .null, "timestamp": .string(report.timestamp),
-      ])
-      let block: CertifiedBlock = CertifiedBlock(
-        height: report.height, stateRoot: try state.text("stateRoot"), time: try state.time("timestamp"))
-      return Proven(value: try read(DocumentFields(report.values)), block: block)
+  /// Throws unless the proof is about what the caller has asked for.
+  private static func require(_ proven: String, toBe subject: String) throws(VerificationError) {
+    guard proven.lowercased() != subject.lowercased() else { return }
+    throw VerificationError(description: "the proof is about \(proven), not \(printable(subject))")
+  }
+
+  /// Makes a value of what the proof determines, whatever the document has printed or left out.
+  private static func read<Document: Decodable, Value>(_ report: ProofReport, _ make: (Document) throws -> Value)
+    throws(VerificationError) -> Proven<Value>
+  {
+    do {
+      guard let stateRoot = report.stateRoot else { throw MalformedField("it names no state root") }
+      let block = CertifiedBlock(height: report.height, stateRoot: stateRoot, time: try report.timestamp.asTime)
+      return Proven(value: try make(try report.values(as: Document.self)), block: block)
     } catch {
-      throw VerificationError(description: "the proof is incomplete: \(error)")
+      throw error as? VerificationError ?? VerificationError(description: "the proof is incomplete: \(error)")
     }
   }
 
-  private func verify(_ document: some Collection<UInt8>) throws(VerificationError) -> ProofReport {
+  private func report(of kind: ProofReport.Kind, in document: some Collection<UInt8>) throws(VerificationError)
+    -> ProofReport
+  {
     guard document.count <= ProofVerifier.bytesMax else {
       throw VerificationError(description: "the document is larger than \(ProofVerifier.bytesMax) bytes")
     }
+    let report: ProofReport
     do throws(ProofFault) {
-      return try verifier.verify(Array(document))
+      report = try verifier.verify(Array(document))
     } catch {
       throw VerificationError(description: printable(error.description))
     }
+    guard report.kind == kind else {
+      throw VerificationError(description: "the proof is of kind \(report.kind.rawValue), not \(kind.rawValue)")
+    }
+    return report
   }
+}
+
+private struct ProvenOrder: Decodable {
+  let account: String
+  let order: OrderDocument
+}
+
+/// No record proves an instrument's prices, or that it is open, so this is no `InstrumentReadDocument`.
+private struct ProvenInstrument: Decodable {
+  struct Terms: Decodable, ContractTerms {
+    let name: String
+    let underlying: String
+    let kind: String
+    let expiry: String
+    let strike: String?
+    let tick: String
+    let lot: String
+    let settlementPrice: String?
+  }
+
+  let instrument: Terms
 }

@@ -242,12 +242,8 @@ extension JSONValue {
 
 extension ProofReport {
   /// `values` as a type that asks only for what the proof covers.
-  public func values<Document: Decodable>(as type: Document.Type) throws(ProofFault) -> Document {
-    do {
-      return try JSONText.read(type, Array(JSONText.render(values, pretty: false).utf8))
-    } catch {
-      throw ProofFault("the proof is incomplete: \(error)")
-    }
+  public func values<Document: Decodable>(as type: Document.Type) throws(JSONFault) -> Document {
+    try JSONText.read(type, Array(JSONText.render(values, pretty: false).utf8))
   }
 
   /// One screen: what is proven, and what is not and why.

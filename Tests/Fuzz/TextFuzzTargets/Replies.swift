@@ -191,7 +191,7 @@ private enum Reply {
     """
   static let order: String = """
     {\(Sample.order),"id":"7","clientId":"1","filled":"0","remaining":"0.5","state":"open","timeInForce":"gtc",\
-    "reduceOnly":false,"postOnly":false,"height":5}
+    "reduceOnly":false,"postOnly":false,"account":"b","origin":"order","placed":"a","time":"a","height":5}
     """
   static let receipt: String = """
     {"transaction":"a","height":5,"status":"final","duplicateOf":"b","orders":[\(order)],"fills":[\(fill)],\

@@ -1,5 +1,6 @@
 // `novation order history` and `order show`: orders, closed ones included.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit

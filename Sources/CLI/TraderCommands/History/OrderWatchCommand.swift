@@ -1,11 +1,11 @@
 // `novation order watch`: an account's orders and fills as they become final.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
 import Platform
 import Primitives
-import Server
 
 struct OrderWatchCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

@@ -1,28 +1,12 @@
-// The node's forward, marks, volatilities and Greeks of one expiry: the stream event `expiryGreeks`.
+// What the option chain reads off the node's marks and Greeks of one expiry.
 
+import APIModel
 import Pricing
 import Primitives
 
-struct ExpiryValuation: Decodable, Sendable {
-  /// The figures are nil for a contract without a price.
-  struct Contract: Decodable, Sendable {
-    let instrument: String
-    let markPrice: String?
-    let volatility: String?
-    let delta: String?
-    let gamma: String?
-    let vegaPerPoint: String?
-    let thetaPerDay: String?
-  }
-
-  /// ISO 8601.
-  let expiry: String
-  /// In the settlement window, the expected settlement price (MARK-1). Nil without prices.
-  let forward: String?
-  private let instruments: [Contract]
-
+extension ExpiryGreeksDocument {
   /// By instrument name.
-  var contracts: [String: Contract] { Dictionary(instruments.map { ($0.instrument, $0) }) { first, _ in first } }
+  var contracts: [String: Mark] { Dictionary(instruments.map { ($0.instrument, $0) }) { first, _ in first } }
 
   /// How much of a move of the index reaches the settlement price, in the units of a delta. It is 1 until the settlement
   /// window, and then falls. That is the delta of the future, and by put-call parity that of a call less that of its put.

@@ -1,5 +1,6 @@
 // The volatility that `novation chain` shows beside a bid or an ask.
 
+import APIModel
 import Clearing
 import Pricing
 import Primitives
@@ -15,7 +16,7 @@ struct ImpliedVolatility {
   private let horizon: Int64
 
   /// Nil without a forward, or in the settlement window without the open share. `remaining` is in nanoseconds.
-  init?(_ valuation: ExpiryValuation, remaining: Int64) {
+  init?(_ valuation: ExpiryGreeksDocument, remaining: Int64) {
     guard let forward = Decimal.parse(valuation.forward ?? "", scale: Decimal.moneyScale),
       let share = remaining > Limits.settlementWindow ? Self.whole : valuation.openShare
     else { return nil }

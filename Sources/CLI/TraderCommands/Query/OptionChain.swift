@@ -12,7 +12,7 @@ struct OptionChain {
   /// Why the underlying cannot be traded.
   let warnings: [String]
   /// By expiry.
-  let valuations: [String: ExpiryValuation]
+  let valuations: [String: ExpiryGreeksDocument]
 
   /// The expiries of which the node has Greeks.
   static func pricedExpiries(of instruments: [InstrumentDocument]) -> Set<String> {
@@ -88,7 +88,7 @@ struct OptionChain {
   }
 
   private static func contract(
-    _ option: InstrumentDocument, _ strike: Price, valued: ExpiryValuation.Contract?, _ implied: ImpliedVolatility?
+    _ option: InstrumentDocument, _ strike: Price, valued: ExpiryGreeksDocument.Mark?, _ implied: ImpliedVolatility?
   ) -> OptionChainDocument.Contract {
     func volatility(at price: String?) -> String? {
       guard let price = Decimal.parse(price ?? "", scale: Decimal.moneyScale),

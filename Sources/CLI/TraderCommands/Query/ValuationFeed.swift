@@ -1,5 +1,6 @@
 // The latest valuation of each expiry of an underlying. Only the stream has a whole chain's Greeks in one answer.
 
+import APIModel
 import Client
 import CommandKit
 import Platform
@@ -9,7 +10,7 @@ final class ValuationFeed: Sendable {
   private static let patience: Duration = .seconds(5)
   private static let pollInterval: Duration = .milliseconds(5)
 
-  private let state: Mutex<(expiries: [String: ExpiryValuation], failure: CommandFailure?)> = Mutex(([:], nil))
+  private let state: Mutex<(expiries: [String: ExpiryGreeksDocument], failure: CommandFailure?)> = Mutex(([:], nil))
 
   /// Runs until its task is cancelled, or the node refuses. `isPatient`: whether to wait for a node that is down at first.
   func follow(_ underlying: String, from client: HTTPClient, isPatient: Bool) async {
@@ -17,7 +18,7 @@ final class ValuationFeed: Sendable {
     var subscription = EventSubscription(target: path.description)
     do {
       try await subscription.follow(client, isPatient: isPatient, trouble: note) { event in
-        if let valuation = event.document(ExpiryValuation.self) {
+        if let valuation = event.document(ExpiryGreeksDocument.self) {
           state.withLock { $0.expiries[valuation.expiry] = valuation }
         }
         return true
@@ -28,7 +29,7 @@ final class ValuationFeed: Sendable {
   }
 
   /// By expiry, once the stream has brought the `awaited` ones. One that has been settled meanwhile never comes, and is left out.
-  func valuations(awaiting awaited: Set<String>) async throws -> [String: ExpiryValuation] {
+  func valuations(awaiting awaited: Set<String>) async throws -> [String: ExpiryGreeksDocument] {
     let deadline = ContinuousClock.now + Self.patience
     while true {
       let (expiries, failure) = state.withLock { $0 }

@@ -26,28 +26,3 @@ struct InstrumentSnapshotDocument: Codable, Sendable {
   var instruments: [InstrumentDocument]
   var height: UInt64
 }
-
-/// Every instrument of one expiry. It replaces the last such event.
-struct ExpiryGreeksDocument: Codable, Sendable {
-  /// The mark and Greeks of one long contract. They are null without a price, and once it has expired.
-  struct Mark: Codable, Sendable {
-    var instrument: String
-    /// With the effects of the underlying's measures and of stale prices.
-    var state: String
-    var tick: DecimalText
-    var lot: DecimalText
-    @Nullable var markPrice: DecimalText?
-    /// The mark's annual implied volatility; 0 for a future.
-    @Nullable var volatility: DecimalText?
-    @Nullable var delta: DecimalText?
-    @Nullable var gamma: DecimalText?
-    @Nullable var vegaPerPoint: DecimalText?
-    @Nullable var thetaPerDay: DecimalText?
-  }
-
-  var underlying: String
-  var expiry: TimeText
-  @Nullable var forward: DecimalText?
-  var instruments: [Mark]
-  var height: UInt64
-}

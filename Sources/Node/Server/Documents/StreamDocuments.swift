@@ -21,18 +21,6 @@ struct PriceEventDocument: Codable, Sendable {
   var height: UInt64
 }
 
-/// A listing, or a change of an option's or future's own state.
-struct InstrumentEventDocument: Encodable, Sendable {
-  var instrument: String
-  var underlying: String
-  var expiry: TimeText
-  var kind: String
-  @Nullable var strike: DecimalText?
-  /// listed, or the new state. settling means expired.
-  var state: String
-  var height: UInt64
-}
-
 /// The measures in force. It follows the last `instrumentSnapshot`.
 struct MeasureSnapshotDocument: Codable, Sendable {
   var measures: [MeasureDocument]
@@ -58,16 +46,6 @@ struct BlockEventDocument: Codable, Sendable {
   /// Number of transactions.
   var transactions: Int
   var timestamp: TimeText
-}
-
-struct SettlementEventDocument: Codable, Sendable {
-  var underlying: String
-  var expiry: TimeText
-  var price: DecimalText
-  var positions: UInt32
-  /// The total paid to the accounts that gained.
-  var paid: DecimalText
-  var height: UInt64
 }
 
 struct MarginCallEventDocument: Codable, Sendable {

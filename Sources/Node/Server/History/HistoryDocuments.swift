@@ -5,43 +5,13 @@ import Clearing
 import History
 import Primitives
 
-/// An order over its whole life. docs/spec/market/history.md says when a field is null.
-package struct AccountOrderDocument: Codable, Sendable {
+extension AccountOrderDocument {
   private static let changeNames: [(change: OrderChanges, name: String)] = [
     (.placed, "placed"), (.triggered, "triggered"), (.amended, "amended"), (.filled, "filled"), (.closed, "closed"),
   ]
 
-  package let account: HashText
-  package let id: IntegerText
-  @Nullable package var clientId: IntegerText?
-  package let instrument: String
-  @Nullable package var side: SideText?
-  /// The latest limit.
-  @Nullable package var price: DecimalText?
-  /// Filled plus remaining.
-  package let quantity: DecimalText
-  /// Over all amendments.
-  package let filled: DecimalText
-  /// For a closed order, what was left unfilled.
-  package let remaining: DecimalText
-  @Nullable package var averagePrice: DecimalText?
-  @Nullable package var fee: DecimalText?
-  /// One of waiting, open, filled, cancelled, expired or rejected.
-  package let state: String
-  /// For a cancelled or expired order: requested, `timeInForce`, selfTrade, margin, expiry, reduceOnly, limit,
-  /// liquidation, protection, lease, band, bookFull or linked. For a rejected trigger: the rejection code.
-  @Nullable package var reason: String?
-  @Nullable package var timeInForce: String?
-  /// One of order, quote, trigger, sealed, liquidation or forced.
-  package let origin: String
-  package let placed: TimeText
-  /// The block of its latest change.
-  package let height: UInt64
-  package let time: TimeText
-  /// Only in a stream: one or more of placed, triggered, amended, filled and closed.
-  package let changes: [String]?
-
   init(_ order: OrderEntry, changes: OrderChanges? = nil, underlyings: [UnderlyingTerms]) {
+    self.init()
     (account, id) = (order.account.hex, String(order.id))
     instrument = InstrumentName.format(order.instrument, underlyings: underlyings)
     (quantity, filled, remaining) = (lots(order.quantity), lots(order.filled), lots(order.remaining))
@@ -58,32 +28,9 @@ package struct AccountOrderDocument: Codable, Sendable {
   }
 }
 
-/// A change of one position.
-package struct AccountFillDocument: Codable, Sendable {
-  package let account: HashText
-  /// One of trade, comboLeg, negotiated, liquidation, transfer or settlement.
-  package let kind: String
-  package let instrument: String
-  package let side: SideText
-  /// For a settlement, the payoff of an option or the final price of a future.
-  package let price: DecimalText
-  package let quantity: DecimalText
-  package let fee: DecimalText
-  /// maker or taker; null without a trade.
-  @Nullable package var role: String?
-  @Nullable package var order: IntegerText?
-  @Nullable package var clientId: IntegerText?
-  @Nullable package var trade: UInt64?
-  /// The combo that the order was for.
-  @Nullable package var combo: String?
-  /// After the fill; negative if short.
-  package let position: DecimalText
-  /// Before fees.
-  package let realised: DecimalText
-  package let height: UInt64
-  package let time: TimeText
-
+extension AccountFillDocument {
   init(_ fill: Fill, of account: AccountID, height: Height, time: Timestamp, underlyings: [UnderlyingTerms]) {
+    self.init()
     (self.account, kind) = (account.hex, "\(fill.kind)")
     instrument = InstrumentName.format(fill.instrument, underlyings: underlyings)
     (side, quantity) = ((fill.lots > 0 ? Side.buy : .sell).name, lots(Quantity(clamping: fill.lots.magnitude)))

@@ -242,8 +242,8 @@ struct StreamEvents: Sendable {
       add(
         "settlement", id,
         SettlementEventDocument(
-          underlying: name(underlying), expiry: ISO8601.format(expiry), price: money(price), positions: positions,
-          paid: money(Self.paid(underlying, expiry, in: block)), height: height), to: &list)
+          underlying: name(underlying), expiry: expiry, price: price, positions: positions,
+          paid: Self.paid(underlying, expiry, in: block), height: height), to: &list)
     case .marginCall(let account, let equity, let maintenance) where wanted.has("margin"):
       add(
         "marginCall", id,
@@ -285,10 +285,7 @@ struct StreamEvents: Sendable {
     let height = list.block.block.height
     add(
       "instrument", id,
-      InstrumentEventDocument(
-        instrument: name(instrument), underlying: name(instrument.underlying),
-        expiry: ISO8601.format(instrument.expiry),
-        kind: "\(kind)", strike: kind.isOption ? money(instrument.strike) : nil, state: state(), height: height),
+      InstrumentEventDocument(instrument, of: kind, became: state(), height: height, underlyings: underlyings),
       to: &list)
   }
 

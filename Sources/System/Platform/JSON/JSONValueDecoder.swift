@@ -187,6 +187,11 @@ private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
     try find(key).flatMap { $0.decodeNil() ? nil : try $0.decode(type) }
   }
 
+  /// The default would look for the key three times.
+  func decodeIfPresent<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
+    try find(key).flatMap { $0.decodeNil() ? nil : try $0.decode(type) }
+  }
+
   func nestedContainer<Inner: CodingKey>(keyedBy type: Inner.Type, forKey key: Key) throws
     -> KeyedDecodingContainer<Inner>
   {
