@@ -64,9 +64,9 @@ extension DevnetBook {
   }
 
   private func mark(of instrument: InstrumentID) async throws -> Price {
-    let document: JSONValue = try await api.read(
-      RequestPath("instruments", name(of: instrument)), timeout: Self.timeout)
-    guard let text: String = document["instrument"]?["markPrice"]?.string,
+    let document = try await api.read(
+      InstrumentReadDocument.self, at: RequestPath("instruments", name(of: instrument)), timeout: Self.timeout)
+    guard let text: String = document.instrument.markPrice,
       let mark: Price = Decimal.parse(text, scale: Decimal.moneyScale)
     else { throw DevnetError("\(name(of: instrument)) has no mark") }
     return mark

@@ -1,5 +1,6 @@
 // The benchmark of a link: two running devnets, a new link between them, and a relayer in a process of its own.
 
+import APIModel
 public import Benchmarks
 import Clearing
 import Client
@@ -97,8 +98,8 @@ public struct LinkBench: Sendable {
     let bench: Bench = try await Bench(options, devnet: devnet, progress: progress)
     let keys: [SigningKey] = try await bench.fundedTraders().map(\.key)
     let api: NodeAPI = NodeAPI(socket: options.sockets[0])
-    let status: JSONValue = try await api.read(RequestPath("status"), timeout: timeout)
-    guard let groupKey: PublicKey = status["groupKey"]?.string.flatMap({ PublicKey(hex: $0) }) else {
+    let status = try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
+    guard let groupKey: PublicKey = status.groupKey.flatMap({ PublicKey(hex: $0) }) else {
       throw CommandFailure(.failed, "the network in \(devnet.layout.directory) has no group key yet")
     }
     let account: AccountID = AccountID(subAccount: 1, of: AccountID(keys[0].publicKey))
@@ -252,9 +253,9 @@ public struct LinkBench: Sendable {
   }
 
   private static func cash(of account: AccountID, on side: Side) async throws -> Amount {
-    let document: JSONValue = try await side.api.read(RequestPath("accounts", account.hex), timeout: timeout)
+    let document = try await side.api.read(AccountDocument.self, at: RequestPath("accounts", account.hex), timeout: timeout)
     guard
-      let cash: Amount = document["balances"]?["USD"]?.string.flatMap({ Decimal.parse($0, scale: Decimal.moneyScale) })
+      let cash: Amount = document.balances["USD"].flatMap({ Decimal.parse($0, scale: Decimal.moneyScale) })
     else { throw NodeAPI.failure(.malformed("an account has no balance")) }
     return cash
   }

@@ -81,10 +81,8 @@ struct BenchBook: Sendable {
   /// The first 24 open series of the latest expiry that has so many.
   private static func chooseSeries(_ api: NodeAPI) async throws(CommandFailure) -> [InstrumentID] {
     let underlyings: [UnderlyingTerms] = try await NetworkTerms.load(from: api, timeout: timeout).underlyings
-    let document: JSONValue = try await api.read(RequestPath("instruments"), timeout: timeout)
-    let open: [InstrumentID] = (document["instruments"]?.array ?? []).compactMap { entry in
-      guard entry["state"]?.string == "open", let name = entry["name"]?.string else { return nil }
-      return InstrumentName.parse(name, underlyings: underlyings)
+    let open: [InstrumentID] = try await BenchNetwork.instruments(of: api).compactMap { entry in
+      entry.state == "open" ? InstrumentName.parse(entry.name, underlyings: underlyings) : nil
     }.sorted()
     for first in open.sorted(by: { $0.expiry > $1.expiry }) {
       let term: [InstrumentID] = open.filter { $0.underlying == first.underlying && $0.expiry == first.expiry }
