@@ -88,6 +88,26 @@ extension NetworkTests {
       #expect(devnet.api(0).get("/v1/validators").json["changes"].list.count == 1)
     }
 
+    @Test func aDryRunForecastsWhatDistanceCosts() throws {
+      let devnet = try Devnet(["--no-instruments"])
+      defer { devnet.tearDown() }
+      let proposal = "propose add far \(devnet.account("maker1")) 127.0.0.1:9 --dry-run --json --latency"
+      // The validators need a moment to tell each other their round trips.
+      try #require(Moment.wait { run("\(proposal) 1ms", on: devnet).json["now"].keys.contains("p50Milliseconds") })
+      let near = try must("\(proposal) 1ms", on: devnet)
+      let far = try must("\(proposal) 400ms", on: devnet)
+      #expect(far.json["now"]["quorum"].integer == 3 && far.json["after"]["quorum"].integer == 4, far.summary)
+      #expect(far.json["remark"].text.contains("orders sent to node0"), far.summary)
+      // An order that meets the distant leader's view has to wait for it.
+      guard case .number(let short) = near.json["after"]["p99Milliseconds"],
+        case .number(let long) = far.json["after"]["p99Milliseconds"]
+      else {
+        Issue.record(far.summary)
+        return
+      }
+      #expect(long > short, "\(near.summary) \(far.summary)")
+    }
+
     /// Another program can propose anything that the chain accepts.
     @Test func anApprovalChecksTheValuesToo() throws {
       let devnet = try Devnet(["--no-instruments"])

@@ -253,7 +253,8 @@ public struct LinkBench: Sendable {
   }
 
   private static func cash(of account: AccountID, on side: Side) async throws -> Amount {
-    let document = try await side.api.read(AccountDocument.self, at: RequestPath("accounts", account.hex), timeout: timeout)
+    let document = try await side.api.read(
+      AccountDocument.self, at: RequestPath("accounts", account.hex), timeout: timeout)
     guard
       let cash: Amount = document.balances["USD"].flatMap({ Decimal.parse($0, scale: Decimal.moneyScale) })
     else { throw NodeAPI.failure(.malformed("an account has no balance")) }
