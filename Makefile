@@ -113,8 +113,9 @@ install: ## executable, units, user and configuration into this system (root)
 	@deploy/build.sh install
 	@deploy/install.sh
 
-docs: ## write the reference tables of docs/spec from the sources
+docs: ## write the reference tables of docs/spec, the API's schemas and the Python models from the sources
 	@deploy/dev/reference.py
+	@deploy/dev/answers/generate.py
 
 contract: ## compile the vault's contract into the Python package
 	@deploy/dev/vault-tools.sh

@@ -12,7 +12,7 @@ previous_swift_example=(--script "Tests/Compatibility/Manual/run.sh --swift")
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 margin_search=(--script "python3 -B Tests/Checked/Margin/test_search_margin.py")
 scripts=()
-for tested in EndToEnd/Soak Scripts/Ansible Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Margin Scripts/Reference; do
+for tested in EndToEnd/Soak Scripts/Ansible Scripts/Answers Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Margin Scripts/Reference; do
   scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
 
