@@ -295,8 +295,8 @@ class Upgrade:
         withdrawal = self.old.ask("withdraw", "--amount", 10, "--destination", "a test", *signing)["withdrawals"][0]
         for query in [["position", alice], ["oracle"], ["liquidations"]]:
             self.old.run("query", *query, "--socket", node.socket)
-        for command in ["book", "trades"]:
-            self.old.run(command, future, "--socket", node.socket)
+        for view in ["book", "trades"]:
+            self.old.run(view, future, "--socket", node.socket)
         proofs = {
             "an account": ["account", alice, "--proof"],
             "a receipt": ["transaction", receipt["transaction"], "--proof"],

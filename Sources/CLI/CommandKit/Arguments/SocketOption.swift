@@ -6,18 +6,49 @@ import Glibc
 package import Platform
 import Synchronization
 
-package struct SocketOption: ParsableArguments {
+/// The options that name a node.
+package protocol NodeChoice: ParsableArguments, Sendable {
+  /// Nil for a remote node, so that its keys and accounts are never looked up in a local devnet.
+  var socket: String? { get }
+  var api: NodeAPI { get }
+}
+
+extension NodeChoice {
+  /// For what a trading listener would refuse.
+  package func requireSocket() throws(CommandFailure) {
+    guard socket == nil else { return }
+    throw CommandFailure(
+      .usage, "this command is for operators, and does not work with --node or NOVATION_NODE",
+      hint: "run it on the node's machine, with --socket")
+  }
+}
+
+/// For operators' commands, which work only on the node's machine.
+package struct LocalSocketOption: NodeChoice {
+  @Option(name: .customLong("socket"), help: SocketOption.socketHelp, completion: .file()) var socketPath: String?
+
+  package init() {}
+
+  package var socket: String? { path }
+  package var api: NodeAPI { SocketOption.api(HTTPClient(socket: path)) }
+  private var path: String { SocketOption.socket(given: socketPath) }
+
+  package func validate() throws {
+    try SocketOption.refuseURL(as: socketPath)
+    guard socketPath == nil, SocketOption.variable("NOVATION_NODE") != nil else { return }
+    throw ValidationError("This command is for operators, and does not work with NOVATION_NODE; give --socket.")
+  }
+}
+
+package struct SocketOption: NodeChoice {
   private static let standardSocket: String = "/run/novation/novation.sock"
+  fileprivate static let socketHelp: ArgumentHelp = ArgumentHelp(
+    "Unix socket of the node; NOVATION_SOCKET sets the default. (default: \(standardSocket))", valueName: "socket")
   /// Made once, by `validate`, so that a command's requests share a connection and its handshake.
   private static let remoteClient: Mutex<HTTPClient?> = Mutex(nil)
   private static let releaseCheck: ReleaseCheck = ReleaseCheck()
 
-  @Option(
-    name: .customLong("socket"),
-    help: ArgumentHelp(
-      "Unix socket of the node; NOVATION_SOCKET sets the default. (default: \(standardSocket))", valueName: "socket"),
-    completion: .file())
-  package var socketPath: String?
+  @Option(name: .customLong("socket"), help: Self.socketHelp, completion: .file()) package var socketPath: String?
   @Option(
     help: ArgumentHelp(
       "URL of a remote node, such as https://node.example.org; NOVATION_NODE sets the default.", valueName: "url"))
@@ -33,16 +64,13 @@ package struct SocketOption: ParsableArguments {
   /// What the environment says.
   package static var named: String? { getenv("NOVATION_SOCKET").map { TypedPath.expandingHome(String(cString: $0)) } }
 
-  /// Nil for a remote node, so that its keys and accounts are never looked up in a local devnet.
-  package var socket: String? { url == nil ? socketPath ?? Self.named ?? Self.standardSocket : nil }
+  package var socket: String? { url == nil ? Self.socket(given: socketPath) : nil }
 
   package var api: NodeAPI {
     guard let client = socket.map({ HTTPClient(socket: $0) }) ?? Self.remoteClient.withLock({ $0 }) else {
       preconditionFailure("options are validated first")
     }
-    var api = NodeAPI(client: client)
-    api.releaseCheck = Self.releaseCheck
-    return api
+    return Self.api(client)
   }
 
   /// The PEM certificates to trust for an https:// node; nil for the system's.
@@ -53,9 +81,7 @@ package struct SocketOption: ParsableArguments {
 
   package func validate() throws {
     if node != nil, socketPath != nil { throw ValidationError("Give either --node or --socket.") }
-    if let socketPath, socketPath.hasPrefix("https://") || socketPath.hasPrefix("http://") {
-      throw ValidationError("--socket takes a path; give a URL as --node.")
-    }
+    try Self.refuseURL(as: socketPath)
     let endpoint: Endpoint?
     do throws(Endpoint.InvalidURL) {
       endpoint = try url.map(Endpoint.init(url:))
@@ -75,15 +101,20 @@ package struct SocketOption: ParsableArguments {
     }
   }
 
-  /// For operators' commands, which a trading listener would refuse.
-  package func requireSocket() throws(CommandFailure) {
-    guard url != nil else { return }
-    throw CommandFailure(
-      .usage, "this command is for operators, and does not work with \(node == nil ? "NOVATION_NODE" : "--node")",
-      hint: "run it on the node's machine, with --socket")
+  fileprivate static func socket(given path: String?) -> String { path ?? named ?? standardSocket }
+
+  fileprivate static func api(_ client: HTTPClient) -> NodeAPI {
+    var api = NodeAPI(client: client)
+    api.releaseCheck = releaseCheck
+    return api
   }
 
-  private static func variable(_ name: String) -> String? {
+  fileprivate static func refuseURL(as path: String?) throws {
+    guard let path, path.hasPrefix("https://") || path.hasPrefix("http://") else { return }
+    throw ValidationError("--socket takes a path; give a URL as --node.")
+  }
+
+  fileprivate static func variable(_ name: String) -> String? {
     getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
   }
 }

@@ -8,7 +8,7 @@ import Primitives
 import Shards
 import Wire
 
-extension SubmitOptions {
+extension SubmitArguments {
   /// The verdict in the node's `RefusalDocument`, whose forecast only the operators' commands know.
   private struct Obstacle: Decodable {
     let code: String

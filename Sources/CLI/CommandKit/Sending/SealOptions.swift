@@ -52,7 +52,7 @@ package struct SealOptions: ParsableArguments {
   /// Seals the actions and submits them.
   package func submit(
     _ actions: [Action], key: any KeyHolder, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
-    chain: Digest, _ options: SubmitOptions
+    chain: Digest, _ options: SubmitArguments<some NodeChoice>
   ) async throws(CommandFailure) -> NodeAPI.Submission {
     let lifetime: Int64 = sealExpiry.map { $0.value * Duration64.second } ?? SealedRequest.defaultLifetime
     let progress: StageProgress = StageProgress()
@@ -72,7 +72,7 @@ package struct SealOptions: ParsableArguments {
 
   /// Submits an envelope that was sealed elsewhere, provided that it is sealed to the proven key.
   package func submit(
-    _ signed: SignedTransaction, decoded: Transaction, from name: String, _ options: SubmitOptions
+    _ signed: SignedTransaction, decoded: Transaction, from name: String, _ options: SubmitArguments<some NodeChoice>
   ) async throws(CommandFailure) -> NodeAPI.Submission {
     let progress: StageProgress = StageProgress()
     defer { progress.finish() }
@@ -103,7 +103,7 @@ package struct SealOptions: ParsableArguments {
       timeoutSeconds: options.timeout.timeout.value)
   }
 
-  private func source(_ chain: Digest, _ options: SubmitOptions) throws(CommandFailure) -> SealingKeySource {
+  private func source(_ chain: Digest, _ options: SubmitArguments<some NodeChoice>) throws(CommandFailure) -> SealingKeySource {
     let api: NodeAPI = try options.api(isSealed: true)
     guard api.pin != nil || options.socket.socket.map(SocketListener.isLocalNode) == true else {
       let reason: String =

@@ -1,4 +1,4 @@
-// What every command does that signs and submits: terms of the network, signature, wait, receipt, exit code.
+// What every command does that submits: terms of the network, signature, wait, receipt, exit code.
 
 package import APIModel
 package import ArgumentParser
@@ -8,9 +8,12 @@ package import Platform
 package import Primitives
 import Sodium
 
+/// For the commands that also work with a remote node.
+package typealias SubmitOptions = SubmitArguments<SocketOption>
+
 /// Where to send, and how long to wait for what.
-package struct SubmitOptions: ParsableArguments {
-  @OptionGroup package var socket: SocketOption
+package struct SubmitArguments<Node: NodeChoice>: ParsableArguments {
+  @OptionGroup package var socket: Node
   @OptionGroup package var pin: PinOptions
   @OptionGroup package var timeout: TimeoutOption
   @OptionGroup package var json: JSONFlag
@@ -121,71 +124,5 @@ package struct SubmitOptions: ParsableArguments {
         .unknown, "the transaction is \(status), but its receipt cannot be written: \(reason)",
         hint: "see `novation query transaction \(hash)`")
     }
-  }
-}
-
-/// For which account a key signs.
-package struct PrincipalOption: ParsableArguments {
-  @Option(
-    help: "Act for an account that has delegated to this key: a key name, an address or an ID.")
-  package var onBehalfOf: String?
-  @Option(help: "Number of the sub-account to act for. (default: the main account)") package var subaccount: UInt8?
-
-  package init() {}
-
-  package func validate() throws {
-    if let subaccount, !(1...Limits.maxSubAccounts).contains(subaccount) {
-      throw ValidationError("--subaccount is \(subaccount), but must be from 1 to \(Limits.maxSubAccounts).")
-    }
-  }
-
-  package func account(socket: String?, key: PublicKey) throws -> AccountID? {
-    let main = try onBehalfOf.map { try KeyLocator(socket: socket).account($0) }
-    guard let subaccount else { return main }
-    return AccountID(subAccount: subaccount, of: main ?? AccountID(key))
-  }
-}
-
-/// The same with a key of one's own.
-package struct SigningOptions: ParsableArguments {
-  @OptionGroup package var key: KeyOption
-  @OptionGroup package var principal: PrincipalOption
-  @OptionGroup package var submit: SubmitOptions
-
-  package init() {}
-
-  package var duration: Duration { submit.timeout.timeout.duration }
-
-  /// That the key signs for, without opening the key.
-  package func account() throws -> AccountID {
-    let socket = submit.socket.socket
-    let key = try KeyLocator(socket: socket).publicKey(key.key)
-    return try principal.account(socket: socket, key: key) ?? AccountID(key)
-  }
-
-  package func terms() async throws -> NetworkTerms { try await submit.terms() }
-
-  /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
-  /// A command that has opened the key passes it as `opened`, so that its password is asked for once.
-  package func send(
-    with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil,
-    seal: SealOptions? = nil,
-    hints: [RejectionCode: String] = [:],
-    adding: (ReceiptDocument) async -> ReceiptFacts = { _ in ReceiptFacts() },
-    _ actions: (NetworkTerms) async throws -> [Action]
-  ) async throws {
-    let opened = try opened ?? key.open(socket: submit.socket.socket)
-    let terms = try await submit.terms(isSealed: seal?.sealed == true)
-    let actions: [Action] = try await actions(terms)
-    let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
-    var result = try await submit.submit(
-      actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal)
-    if let hint = result.rejection.flatMap({ hints[$0] }) { result.failure?.hint = hint }
-    try await submit.report(
-      result,
-      figures: RejectionFigures(
-        api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions,
-        isSealed: seal?.sealed == true),
-      adding: adding)
   }
 }

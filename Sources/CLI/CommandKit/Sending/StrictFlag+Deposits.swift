@@ -9,6 +9,6 @@ extension StrictFlag {
   }
 }
 
-extension SubmitOptions {
+extension SubmitArguments {
   package var depositGuard: DepositGuard? { strictness.depositGuard(at: socket.api, timeout: timeout.timeout.duration) }
 }

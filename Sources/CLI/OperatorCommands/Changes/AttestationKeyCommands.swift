@@ -24,7 +24,7 @@ extension ValidatorCommand {
         discussion: "It ends when the voting key that named it loses its vote. A validator can name 16 keys a day.")
       @Argument(help: "The attestation key: agent:NAME, an SSH .pub file, a name in the keystore, or a public key.")
       var publicKey: String
-      @OptionGroup var signing: SigningOptions
+      @OptionGroup var signing: OperatorSigningOptions
 
       func run() async throws {
         let key = try PublicKey(argument: publicKey, socket: signing.submit.socket.socket)
@@ -39,7 +39,7 @@ extension ValidatorCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "revoke", abstract: "Revoke this validator's attestation key.",
         discussion: "Its attestations that have no quorum yet are void.")
-      @OptionGroup var signing: SigningOptions
+      @OptionGroup var signing: OperatorSigningOptions
 
       func run() async throws {
         let roster = Roster(try await signing.validators())

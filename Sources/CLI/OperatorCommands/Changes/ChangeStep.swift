@@ -43,7 +43,7 @@ struct ChangeStep {
   private static let safetyPatience: Duration = .seconds(12)
 
   private let action: Action
-  private let signing: SigningOptions
+  private let signing: OperatorSigningOptions
   /// Nil for a withdrawal, and for a change that this release cannot read.
   private let change: ValidatorChange?
   private(set) var refusal: StepRefusal?
@@ -76,7 +76,7 @@ struct ChangeStep {
   // MARK: Preparing
 
   static func proposal(
-    of change: ValidatorChange, in roster: Roster, signing: SigningOptions, withImpact: Bool = false
+    of change: ValidatorChange, in roster: Roster, signing: OperatorSigningOptions, withImpact: Bool = false
   ) async throws -> ChangeStep {
     if let advice = adviceBeforeVersion5(for: change), case let version = try await signing.protocolVersion(),
       !ProtocolRules(version: version).changesValidatorsPromptly
@@ -91,7 +91,7 @@ struct ChangeStep {
     return step
   }
 
-  static func approval(of id: ChangeID, signing: SigningOptions, withImpact: Bool) async throws -> ChangeStep {
+  static func approval(of id: ChangeID, signing: OperatorSigningOptions, withImpact: Bool) async throws -> ChangeStep {
     let document = try await signing.validators()
     let roster = Roster(document)
     let change = await signing.submit.socket.api.pendingChange(id, atLeast: roster.height, timeout: signing.duration)
@@ -103,7 +103,7 @@ struct ChangeStep {
     return step
   }
 
-  static func withdrawal(of id: ChangeID, signing: SigningOptions) async throws -> ChangeStep {
+  static func withdrawal(of id: ChangeID, signing: OperatorSigningOptions) async throws -> ChangeStep {
     var step = ChangeStep(action: .withdrawChange(id), signing: signing, change: nil)
     try await step.askNode()
     return step
@@ -121,7 +121,6 @@ struct ChangeStep {
   }
 
   private mutating func askNode(withImpact: Bool = false) async throws {
-    try signing.submit.socket.requireSocket()
     let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
     let path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes))
       .with("signer", signer.hex).with("impact", withImpact ? "true" : nil)
@@ -351,9 +350,8 @@ struct ChangeStep {
   }
 }
 
-extension SigningOptions {
+extension OperatorSigningOptions {
   func validators() async throws -> ValidatorsDocument {
-    try submit.socket.requireSocket()
     return try await submit.socket.api.read(ValidatorsDocument.self, at: RequestPath("validators"), timeout: duration)
   }
 
@@ -361,7 +359,7 @@ extension SigningOptions {
     try await submit.socket.api.read(StatusDocument.self, at: RequestPath("status"), timeout: duration)
   }
 
-  func protocolVersion() async throws -> ProtocolVersion { try await status().protocolVersion }
+  func protocolVersion() async throws -> ProtocolVersion { try await submit.socket.api.progress(timeout: duration).protocolVersion }
 
   /// What happens now, for people.
   func next(_ text: String) {

@@ -32,7 +32,7 @@ struct LateApproval {
   private let height: Height
 
   /// For a vote that is refused as too late. Nil unless the change is pending, is in force, or waits for the end of its notice.
-  init?(of id: ChangeID, signing: SigningOptions) async throws {
+  init?(of id: ChangeID, signing: OperatorSigningOptions) async throws {
     let document = try await signing.validators()
     let pending = document.changes.last { $0.id == id }
     if let pending {
@@ -49,7 +49,7 @@ struct LateApproval {
     height = document.height
   }
 
-  func report(wait: Bool, signing: SigningOptions) async throws {
+  func report(wait: Bool, signing: OperatorSigningOptions) async throws {
     let id = entry.id
     let hasQuorum = entry.state != "open"
     let summary = printable(entry.summary)

@@ -17,7 +17,7 @@ struct WaitFlag: ParsableArguments {
       """)
   var wait: Bool = false
 
-  func validate(dryRun: Bool, signing: SigningOptions) throws {
+  func validate(dryRun: Bool, signing: OperatorSigningOptions) throws {
     guard wait, dryRun || signing.submit.noWait else { return }
     throw ValidationError("--wait cannot be used with --dry-run or --no-wait.")
   }
@@ -30,17 +30,20 @@ struct UnsafeFlag: ParsableArguments {
   var isAccepted: Bool = false
 }
 
+/// For a change that brings a new validator in.
+struct ArrivalOptions: ParsableArguments {
+  @Flag(help: "Propose it even if its node is not connected to this one or has not caught up.") var unseen: Bool = false
+  @Option(help: "With --dry-run: one-way latency from it to the others, such as 40ms. (default: the median)")
+  var latency: LatencyArgument?
+}
+
 struct ProposalOptions: ParsableArguments {
   /// A rotation does not need its new node until the last approval, so it waits only this long and then warns.
   private static let rotationPatience: Duration = .seconds(10)
 
-  @OptionGroup var signing: SigningOptions
+  @OptionGroup var signing: OperatorSigningOptions
   @OptionGroup var waiting: WaitFlag
-  @OptionGroup var risk: UnsafeFlag
   @Flag(help: "Show the effect of the change without submitting it.") var dryRun: Bool = false
-  @Option(
-    help: "With --dry-run: one-way latency from a new validator to the others, such as 40ms. (default: the median)")
-  var latency: LatencyArgument?
 
   func validate() throws { try waiting.validate(dryRun: dryRun, signing: signing) }
 
@@ -73,17 +76,24 @@ struct ProposalOptions: ParsableArguments {
     }
   }
 
-  /// - Parameter needsNode: only where a new validator's node is there and follows.
-  func propose(_ change: ValidatorChange, _ document: ValidatorsDocument, needsNode: Bool = false) async throws {
+  /// - Parameters:
+  ///   - risk: For a change that moves a seat. No other has a safety check (GUARD-2).
+  ///   - arrival: For a change that brings a new validator in, whose node must then be there and follow.
+  func propose(
+    _ change: ValidatorChange, _ document: ValidatorsDocument, risk: UnsafeFlag? = nil, arrival: ArrivalOptions? = nil
+  ) async throws {
+    let needsNode = arrival?.unseen == false
     var step = try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing, withImpact: dryRun)
-    step.acceptsRisk = risk.isAccepted
-    if dryRun { return change.market == nil ? forecast(change, document, step) : try step.rehearse() }
+    step.acceptsRisk = risk?.isAccepted == true
+    if dryRun {
+      return change.market == nil ? forecast(change, document, step, latency: arrival?.latency) : try step.rehearse()
+    }
     try await prepare(&step, of: change, needsNode: needsNode)
     // Another operator's proposal may have come during that wait.
     if let id = step.equalChange {
       signing.next("Change \(id) is the same as this proposal, which therefore counts as an approval of it.")
       step = try await ChangeStep.approval(of: id, signing: signing, withImpact: false)
-      step.acceptsRisk = risk.isAccepted
+      step.acceptsRisk = risk?.isAccepted == true
       try await prepare(&step, of: change, needsNode: needsNode)
     }
     try await step.vote(wait: waiting.wait)
@@ -104,12 +114,12 @@ struct ProposalOptions: ParsableArguments {
     try await step.waitUntilSafe()
   }
 
-  private func forecast(_ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep) {
+  private func forecast(_ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep, latency: LatencyArgument?) {
     step.show()
     let forecast = ProposalForecast(change, document, latency: latency?.value)
     if signing.submit.json.json {
       let document = JSONValue.members(of: step.rehearsal).merging(JSONValue.members(of: forecast)) { $1 }
-      return Terminal.output.line(JSONText.render(JSONValue.object(document)))
+      return Terminal.output.line(JSONText.render(document))
     }
     Terminal.output.write(forecast.table.render(style: Terminal.output.style))
     let rules = forecast.now.rules

@@ -22,7 +22,7 @@ struct RecentChanges {
   private let outcomes: [Outcome]
 
   /// The document's outcomes have only a summary, so this reads the exact changes from the state.
-  init(_ document: ValidatorsDocument, signing: SigningOptions) async {
+  init(_ document: ValidatorsDocument, signing: OperatorSigningOptions) async {
     let entries = (document.outcomes ?? []).filter { $0.state == "inForce" && $0.cause == "proposal" }
     let names = entries.map { entry -> RecordName in
       var key = WireWriter()

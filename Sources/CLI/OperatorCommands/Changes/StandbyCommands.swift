@@ -22,7 +22,7 @@ extension ValidatorCommand {
           novation validator nominate frankfurt3 PUBLICKEY 10.0.0.8:7001 --key identity.key
         """)
     @OptionGroup var newcomer: NewcomerArguments
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
       let new = try newcomer.validator()
@@ -49,7 +49,7 @@ extension ValidatorCommand {
       discussion:
         "This needs a quorum of validators. Until a nomination is approved, its first nominator can remove it alone.")
     @Argument(help: "Public identity key (64 hexadecimal digits).", transform: IDArgument.read) var publicKey: String
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
       let key = try PublicKey(argument: publicKey)
@@ -64,10 +64,9 @@ extension ValidatorCommand {
         Sign with the node's own identity key. Use this after being nominated, or after the cooldown that follows \
         automatic demotion or removal. The command waits for a node that has just started, for at most --timeout.
         """)
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
-      try signing.submit.socket.requireSocket()
       try await Progress.awaitingNode("rejoin", waitForNode)
       try await StandbyVote(step: .rejoin, signing: signing).send()
       for concern in await concerns() { Terminal.warn(concern) }

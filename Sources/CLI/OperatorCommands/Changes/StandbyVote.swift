@@ -19,7 +19,7 @@ struct StandbyVote {
   }
 
   let step: StandbyStep
-  let signing: SigningOptions
+  let signing: OperatorSigningOptions
 
   /// Returns false if the step was not needed, which it has then reported.
   @discardableResult func send() async throws -> Bool {

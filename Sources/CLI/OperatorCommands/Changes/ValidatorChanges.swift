@@ -8,8 +8,6 @@ import Governance
 import Platform
 import Primitives
 
-private let unseenHelp: ArgumentHelp = "Propose it even if its node is not connected to this one or has not caught up."
-
 extension ValidatorCommand {
   struct Propose: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -38,12 +36,13 @@ extension ValidatorCommand {
           waits for it to connect and catch up, for at most --timeout.
           """)
       @OptionGroup var newcomer: NewcomerArguments
-      @Flag(help: unseenHelp) var unseen: Bool = false
+      @OptionGroup var arrival: ArrivalOptions
       @OptionGroup var options: ProposalOptions
+      @OptionGroup var risk: UnsafeFlag
 
       func run() async throws {
         let new = try newcomer.validator()
-        try await options.propose(.add(new), try await options.validators(), needsNode: !unseen)
+        try await options.propose(.add(new), try await options.validators(), risk: risk, arrival: arrival)
       }
     }
 
@@ -60,14 +59,15 @@ extension ValidatorCommand {
       @Argument(help: "Name, index or public key of the validator that leaves.", transform: IDArgument.read)
       var validator: String
       @OptionGroup var newcomer: NewcomerArguments
-      @Flag(help: unseenHelp) var unseen: Bool = false
+      @OptionGroup var arrival: ArrivalOptions
       @OptionGroup var options: ProposalOptions
+      @OptionGroup var risk: UnsafeFlag
 
       func run() async throws {
         let new = try newcomer.validator()
         let document = try await options.validators()
         let former = try await options.keyOfLeaver(validator, in: document)
-        try await options.propose(.replace(former, by: new), document, needsNode: !unseen)
+        try await options.propose(.replace(former, by: new), document, risk: risk, arrival: arrival)
       }
     }
 
@@ -80,11 +80,12 @@ extension ValidatorCommand {
           """)
       @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @OptionGroup var options: ProposalOptions
+      @OptionGroup var risk: UnsafeFlag
 
       func run() async throws {
         let document = try await options.validators()
         let former = try await options.keyOfLeaver(validator, in: document)
-        try await options.propose(.remove(former), document)
+        try await options.propose(.remove(former), document, risk: risk)
       }
     }
 
@@ -98,11 +99,12 @@ extension ValidatorCommand {
       @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @OptionGroup var rotation: RotationArguments
       @OptionGroup var options: ProposalOptions
+      @OptionGroup var risk: UnsafeFlag
 
       func run() async throws {
         let document = try await options.validators()
         let former = try await options.keyOfLeaver(validator, in: document)
-        try await options.propose(rotation.change(of: former, in: Roster(document)), document)
+        try await options.propose(rotation.change(of: former, in: Roster(document)), document, risk: risk)
       }
     }
 
@@ -175,7 +177,7 @@ extension ValidatorCommand {
     @Flag(help: "Do not wait for the node that the change brings in.") var unseen: Bool = false
     @OptionGroup var risk: UnsafeFlag
     @OptionGroup var waiting: WaitFlag
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func validate() throws { try waiting.validate(dryRun: dryRun, signing: signing) }
 
@@ -198,7 +200,7 @@ extension ValidatorCommand {
         upgrade until it activates. After that, propose another change to undo it.
         """)
     @Argument(help: "Change number.") var change: UInt64
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws { try await ChangeStep.withdrawal(of: change, signing: signing).send() }
   }
@@ -211,10 +213,11 @@ extension ValidatorCommand {
         another validator.
         """)
     @OptionGroup var options: ProposalOptions
+    @OptionGroup var risk: UnsafeFlag
 
     func run() async throws {
       let own = try options.identity(in: await options.validators())
-      try await options.propose(.remove(own), try await options.validators())
+      try await options.propose(.remove(own), try await options.validators(), risk: risk)
     }
   }
 
@@ -228,10 +231,11 @@ extension ValidatorCommand {
         """)
     @OptionGroup var rotation: RotationArguments
     @OptionGroup var options: ProposalOptions
+    @OptionGroup var risk: UnsafeFlag
 
     func run() async throws {
       let document = try await options.validators()
-      try await options.propose(rotation.change(of: options.identity(in: document), in: Roster(document)), document)
+      try await options.propose(rotation.change(of: options.identity(in: document), in: Roster(document)), document, risk: risk)
     }
   }
 }

@@ -8,20 +8,18 @@ import Primitives
 
 /// It opens the key once, so a second transaction does not ask for the password again.
 struct VoteSender {
-  private let options: SubmitOptions
+  private let options: SubmitArguments<LocalSocketOption>
   private let key: any KeyHolder
   private let terms: NetworkTerms
-  private let account: AccountID?
 
-  init(_ signing: SigningOptions) async throws {
+  init(_ signing: OperatorSigningOptions) async throws {
     options = signing.submit
     key = try signing.key.open(socket: options.socket.socket)
     terms = try await options.terms()
-    account = try signing.principal.account(socket: options.socket.socket, key: key.publicKey)
   }
 
   func submit(_ actions: [Action]) async throws -> NodeAPI.Submission {
     try await options.submit(
-      actions, key: key, account: account, mode: .allOrNothing, clientID: nil, terms: terms, seal: nil)
+      actions, key: key, account: nil, mode: .allOrNothing, clientID: nil, terms: terms, seal: nil)
   }
 }

@@ -15,8 +15,7 @@ struct DebtorCheck {
 
   /// Throws if finishing the reconciliation would authorise a withdrawal of an account that has a payout debt.
   func run() async throws(CommandFailure) {
-    let status = try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
-    let rules = ProtocolRules(version: status.protocolVersion)
+    let rules = try await api.progress(timeout: timeout).rules
     guard !rules.collectsFromHeldWithdrawals else { return }
     let numbers = try await withdrawalsOfDebtors().map(String.init).joined(separator: ", ")
     guard !numbers.isEmpty else { return }

@@ -36,7 +36,7 @@ struct ReconcileCommand: AsyncParsableCommand {
     .notDue: "a debtor has a withdrawal that may have been paid: report it with `novation attest payment`",
   ]
 
-  private static func send(_ signing: SigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws {
+  private static func send(_ signing: OperatorSigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws {
     try await signing.send(hints: hints) { try actions($0) }
   }
 
@@ -58,7 +58,7 @@ struct ReconcileCommand: AsyncParsableCommand {
       discussion: "The house's fee account advances what the account cannot pay. From version 4, the account owes it.")
     @OptionGroup var booking: Booking
     @Option(help: "Funding source that paid, as named in the genesis. (default: the only one)") var source: String?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func validate() throws {
       if booking.amount.value <= 0 { throw ValidationError("--amount is \(booking.amount), but must be above zero.") }
@@ -85,7 +85,7 @@ struct ReconcileCommand: AsyncParsableCommand {
         This works only on a resumed chain. For a mistyped deposit, use `novation validator propose correction`.
         """)
     @OptionGroup var booking: Booking
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
       let account = try KeyLocator(socket: signing.submit.socket.socket).account(booking.account)
@@ -102,7 +102,7 @@ struct ReconcileCommand: AsyncParsableCommand {
         pay them out. There, while a debtor has an open withdrawal, this command refuses.
         """)
     @Flag(help: "Under protocol version 4, finish although a debtor will be paid.") var payDebtors: Bool = false
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
       if signing.submit.isStrict, !payDebtors {

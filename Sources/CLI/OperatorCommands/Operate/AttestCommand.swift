@@ -29,7 +29,7 @@ struct AttestCommand: AsyncParsableCommand {
     @Option(help: "Credited account: a key name, a sub-account such as alice/1, an address or an account ID.")
     var account: String
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func validate() throws {
       if amount.value < 0 { throw ValidationError("--amount is \(amount), but must not be negative.") }
@@ -78,7 +78,7 @@ struct AttestCommand: AsyncParsableCommand {
       commandName: "payment", abstract: "Attest that a withdrawal was paid or, with --refused, that it was not.")
     @Argument(help: "Withdrawal number.") var number: UInt64
     @Flag(help: "Attest that the withdrawal was not paid and its payout window has closed.") var refused = false
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
       try await signing.send { terms in [terms.payment(of: number, paid: !refused)] }

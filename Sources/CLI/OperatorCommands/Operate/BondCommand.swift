@@ -16,7 +16,7 @@ extension ValidatorCommand {
         commandName: "post", abstract: "Post a bond from the key's own account.",
         discussion: "The bond is locked while the key belongs to a validator, and for the evidence window afterwards.")
       @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-      @OptionGroup var signing: SigningOptions
+      @OptionGroup var signing: OperatorSigningOptions
 
       func validate() throws {
         if amount.value <= 0 { throw ValidationError("The amount is \(amount), but must be above zero.") }
@@ -29,7 +29,7 @@ extension ValidatorCommand {
       static let configuration = CommandConfiguration(
         commandName: "release", abstract: "Release a bond after the evidence window has ended.")
       @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-      @OptionGroup var signing: SigningOptions
+      @OptionGroup var signing: OperatorSigningOptions
 
       func validate() throws {
         if amount.value <= 0 { throw ValidationError("The amount is \(amount), but must be above zero.") }

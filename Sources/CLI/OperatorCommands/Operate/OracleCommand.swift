@@ -33,13 +33,12 @@ struct OracleCommand: AsyncParsableCommand {
         At the end of the input, exits with 0 if any line was accepted or the input was empty, and with 1 \
         otherwise.
         """)
-    @OptionGroup var socket: SocketOption
+    @OptionGroup var socket: LocalSocketOption
     @OptionGroup var timeout: TimeoutOption
     @Flag(help: "Do not report rejected lines and unused keys on standard error.") var quiet = false
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
-      try socket.requireSocket()
       // Refusals that nobody reads must not hold up prices.
       ProcessLog.start()
       var input = LineInput(descriptor: STDIN_FILENO)

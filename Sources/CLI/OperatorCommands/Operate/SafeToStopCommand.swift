@@ -21,12 +21,11 @@ extension ValidatorCommand {
 
     @Option(help: "Retry until it is safe, for at most this long: 1s to 5m, such as 60 or 2m.")
     var wait: Seconds?
-    @OptionGroup var socket: SocketOption
+    @OptionGroup var socket: LocalSocketOption
     @OptionGroup var timeout: TimeoutOption
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
-      try socket.requireSocket()
       let verdict = try await lastVerdict()
       let reason = printable(verdict.reason)
       if json.json { Terminal.output.line(JSONText.render(verdict)) }

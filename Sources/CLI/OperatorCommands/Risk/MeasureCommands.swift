@@ -13,7 +13,7 @@ extension RiskCommand {
   struct Target: ParsableArguments {
     @Argument(help: "Underlying, such as BTC.") var underlying: String
     @OptionGroup var measure: MeasureOptions
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func validate() throws {
       if measure.reason?.isEmpty != false { throw ValidationError("Give a --reason, which all traders will see.") }
@@ -125,16 +125,14 @@ struct MeasureOptions: ParsableArguments {
   }
 }
 
-extension SigningOptions {
+extension OperatorSigningOptions {
   /// Nil if the network's protocol version has no measures.
   func measuresIfSupported() async throws -> MeasuresInForce? {
-    try submit.socket.requireSocket()
     let status = try await status()
     return status.protocolVersion < ActionTag.measure.since ? nil : MeasuresInForce(status: status)
   }
 
   func requirePriceDoubts() async throws {
-    try submit.socket.requireSocket()
     let version = try await protocolVersion()
     let needed = Measure.Kind.doubtPrice.since
     guard version < needed else { return }

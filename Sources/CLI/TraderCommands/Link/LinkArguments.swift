@@ -81,11 +81,8 @@ struct LinkSigner {
   let account: AccountID
   let terms: NetworkTerms
 
-  init(_ signing: SigningOptions) async throws {
-    guard signing.principal.onBehalfOf == nil else {
-      throw CommandFailure(.usage, "links need the owner's own key, so --on-behalf-of does not work")
-    }
-    try await self.init(signing.key, subaccount: signing.principal.subaccount, signing.submit)
+  init(_ signing: OwnerSigningOptions) async throws {
+    try await self.init(signing.key, subaccount: signing.chosen.subaccount, signing.submit)
   }
 
   init(_ keyOption: KeyOption, subaccount: UInt8? = nil, _ options: SubmitOptions) async throws {

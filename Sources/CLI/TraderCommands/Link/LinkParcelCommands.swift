@@ -33,7 +33,7 @@ extension LinkCommand {
         """)
     var amount: MoneyArgument?
     @Option(help: "How long the authorisation is valid, such as 60s or 2h, at most 24h.") var within: String = "10m"
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     private func span() throws -> Int64 {
       guard let span: Int64 = TimeSpan.parse(within), span > 0, span <= Limits.maxAcceptanceTime else {
@@ -87,7 +87,7 @@ extension LinkCommand {
         """)
     @OptionGroup var link: LinkArgument
     @Argument(help: "Packet number.") var packet: UInt64
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       let signer: LinkSigner = try await LinkSigner(signing)
@@ -120,7 +120,7 @@ extension LinkCommand {
         """)
     @OptionGroup var link: LinkArgument
     @Argument(help: "Packet number.") var packet: UInt64
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if packet >= ordinalLimit { throw ValidationError("The packet number must be below \(ordinalLimit).") }

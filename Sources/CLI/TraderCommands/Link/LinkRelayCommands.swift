@@ -110,10 +110,10 @@ extension LinkCommand {
         """)
     @OptionGroup var link: LinkArgument
     @Option(help: ArgumentHelp("Socket or URL of a node of the peer.", valueName: "node")) var from: NodeArgument
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: KeySigningOptions<SocketOption>
 
     func run() async throws {
-      let signer: LinkSigner = try await LinkSigner(signing)
+      let signer: LinkSigner = try await LinkSigner(signing.key, signing.submit)
       let (id, record, time): (LinkID, Link, Timestamp) = try await signer.read(link)
       let source: NodeAPI = try from.api(caFile: signing.submit.socket.caFile)
       let peer: NetworkIdentity = try await NetworkIdentity(of: source, timeout: signer.timeout)
@@ -160,11 +160,11 @@ extension LinkCommand {
     @OptionGroup var link: LinkArgument
     @Argument(help: "One certificate.", completion: .file()) var first: String
     @Argument(help: "Another one of the same height.", completion: .file()) var second: String
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: KeySigningOptions<SocketOption>
 
     func run() async throws {
       let (one, other): (GroupCertificate, GroupCertificate) = (try Self.read(first), try Self.read(second))
-      let signer: LinkSigner = try await LinkSigner(signing)
+      let signer: LinkSigner = try await LinkSigner(signing.key, signing.submit)
       let (id, record, _): (LinkID, Link, Timestamp) = try await signer.read(link)
       guard record.pin.isConflict(one, other) else {
         throw CommandFailure(

@@ -36,7 +36,7 @@ extension LinkCommand {
     @Option(help: "How long the peer may still accept the packet: at most 24h, or 60s with positions.")
     var within: String = "60s"
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     private var cash: Amount { amount?.value ?? 0 }
 

@@ -121,7 +121,7 @@ extension LinkCommand {
       help: ArgumentHelp(
         "Confirms the peer's group key. A raise needs it if that key has been replaced.", valueName: "chain:key"))
     var peer: NetworkIdentity?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if terms.isEmpty { throw ValidationError("Give --allowance, --outbound, --inbound or --fee-ppm.") }

@@ -24,7 +24,7 @@ extension ShardCommand {
     @Option(help: "Name of the shard: lower-case letters, digits and hyphens.") var name: String
     @Option(help: ArgumentHelp("The anchor's genesis file.", valueName: "file"), completion: .file()) var from: String
     @Flag(help: "Replace an existing file.") var force: Bool = false
-    @OptionGroup var socket: SocketOption
+    @OptionGroup var socket: LocalSocketOption
     @OptionGroup var timeout: TimeoutOption
 
     func validate() throws {
@@ -59,7 +59,7 @@ extension ShardCommand {
     @Option(help: "USD that each of the shard's validators locks. (default: 100000)") var bond: MoneyArgument?
     @Option(help: "USD that a false challenge costs. (default: 1000)") var stake: MoneyArgument?
     @Option(help: "USD that can leave the vault in a day. (default: 1000000)") var allowance: MoneyArgument?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func run() async throws {
       let (anchor, genesis): (Anchor, Genesis) = try await Anchor.checking(file, signing)
@@ -89,7 +89,7 @@ extension ShardCommand {
     @Argument(help: "The shard's genesis file.", completion: .file()) var file: String
     @Option(help: ArgumentHelp("Hash of the registered terms.", valueName: "hash"), transform: IDArgument.read)
     var terms: String
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OperatorSigningOptions
 
     func validate() throws {
       if Digest(hex: terms) == nil {
@@ -133,7 +133,7 @@ extension ShardCommand {
           period runs from then, so start its nodes and services first.
           """)
       @OptionGroup var shard: ShardOption
-      @OptionGroup var signing: SigningOptions
+      @OptionGroup var signing: OwnerSigningOptions
 
       func run() async throws { try await signing.send(.bond(shard: try await shard.id(signing.submit))) }
     }
@@ -143,7 +143,7 @@ extension ShardCommand {
         commandName: "release",
         abstract: "Take the bond back, once the key has left the committee and its checkpoints are decided.")
       @OptionGroup var shard: ShardOption
-      @OptionGroup var signing: SigningOptions
+      @OptionGroup var signing: KeySigningOptions<SocketOption>
 
       func run() async throws { try await signing.send(.unbond(shard: try await shard.id(signing.submit))) }
     }
@@ -156,8 +156,7 @@ extension ShardCommand {
     /// The active one, but at least the first with shards: a genesis can be prepared before that upgrade.
     let version: ProtocolVersion
 
-    init(_ socket: SocketOption, timeout: Duration) async throws(CommandFailure) {
-      try socket.requireSocket()
+    init(_ socket: LocalSocketOption, timeout: Duration) async throws(CommandFailure) {
       let document = try await socket.api.read(
         GenesisDocument.self, at: RequestPath("genesis").with("proof", "true"), timeout: timeout)
       guard let bytes: [UInt8] = document.bytes.flatMap({ Hex.decode($0) }),
@@ -175,7 +174,7 @@ extension ShardCommand {
     }
 
     /// Reads a shard's genesis file, and refuses it unless it belongs to the node's network.
-    static func checking(_ file: String, _ signing: SigningOptions) async throws -> (anchor: Anchor, shard: Genesis) {
+    static func checking(_ file: String, _ signing: OperatorSigningOptions) async throws -> (anchor: Anchor, shard: Genesis) {
       let shard: Genesis = try explained { try GenesisFile.read(file) }
       let anchor: Anchor = try await Anchor(signing.submit.socket, timeout: signing.duration)
       if let fault: String = shard.fault(asShardOf: anchor.genesis, groupKey: anchor.groupKey, version: anchor.version)

@@ -28,7 +28,7 @@ extension ShardCommand {
         """)
     @OptionGroup var shard: ShardOption
     @OptionGroup var cash: Cash
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       let id: Digest = try await shard.id(signing.submit)
@@ -44,7 +44,7 @@ extension ShardCommand {
         includes it, a watcher or `novation shard exit` claims it for your main account on the anchor.
         """)
     @OptionGroup var cash: Cash
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       guard try await signing.submit.api().shards(timeout: signing.duration).home != nil else {
@@ -70,18 +70,14 @@ extension ShardCommand {
 
     struct Target: ParsableArguments {
       @OptionGroup var shard: ShardOption
-      @OptionGroup var signing: SigningOptions
-
-      func validate() throws {
-        if signing.principal.onBehalfOf != nil { throw ValidationError("Only an account's owner can force an action.") }
-      }
+      @OptionGroup var signing: OwnerSigningOptions
 
       func send(clientID: UInt64? = nil, _ action: (NetworkTerms) throws -> ForcedAction) async throws {
         let id: Digest = try await shard.id(signing.submit)
-        var payer: SigningOptions = signing
-        payer.principal.subaccount = nil
+        var payer = signing
+        payer.chosen.subaccount = nil
         try await payer.send(clientID: clientID, adding: { _ in ReceiptFacts(note: "queued for the shard") }) { terms in
-          let forced: ShardAction = .force(shard: id, subAccount: signing.principal.subaccount ?? 0, try action(terms))
+          let forced: ShardAction = .force(shard: id, subAccount: signing.chosen.subaccount ?? 0, try action(terms))
           return [.port(forced.request)]
         }
       }

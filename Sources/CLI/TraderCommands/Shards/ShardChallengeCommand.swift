@@ -18,7 +18,7 @@ extension ShardCommand {
         """)
     @Argument(help: "Number of the checkpoint.") var number: UInt64
     @OptionGroup var shard: ShardOption
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       let id: Digest = try await shard.id(signing.submit)

@@ -52,7 +52,7 @@ struct ShardOption: ParsableArguments {
   }
 }
 
-extension SigningOptions {
+extension Signing {
   func send(_ action: ShardAction, clientID: UInt64? = nil, adding facts: ReceiptFacts = ReceiptFacts()) async throws {
     try await send(clientID: clientID, adding: { _ in facts }) { _ in [.port(action.request)] }
   }

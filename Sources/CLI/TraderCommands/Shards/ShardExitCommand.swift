@@ -26,7 +26,7 @@ extension ShardCommand {
     var from: [String]
     @Option(help: "Claim for another owner, who gets the money: a key name or an account ID.")
     var owner: String?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: KeySigningOptions<SocketOption>
 
     private struct Document: Encodable {
       var shard: String
@@ -45,10 +45,6 @@ extension ShardCommand {
       _ = try endpoints()
       if signing.submit.noWait {
         throw ValidationError("--no-wait does not apply to this command.")
-      }
-      if signing.principal.subaccount != nil || signing.principal.onBehalfOf != nil {
-        throw ValidationError(
-          "A claim covers all accounts of an owner; to claim for somebody else, give --owner.")
       }
     }
 

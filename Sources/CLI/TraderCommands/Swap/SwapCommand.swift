@@ -35,7 +35,7 @@ struct SwapCommand: AsyncParsableCommand {
       name: .customLong("for"),
       help: "Time until a refund is possible, from 1h to 7d. (default with --secret-file: 48h)")
     var span: String?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     /// `swap claim` wants an hour to be left on a lock. One of over a week outlasts the other side's, whose owner can take both.
     private static let usualSpans: ClosedRange<Timestamp> = 3600 * Duration64.second...7 * Duration64.day
@@ -90,7 +90,7 @@ struct SwapCommand: AsyncParsableCommand {
     @Flag(help: "The secret is public already: claim whatever the lock holds, at any time.") var revealed: Bool = false
     @Option(help: "The recipient that the lock must name. (default: the signing account)") var to: String?
     @Option(help: "Time that must be left on the lock. (default: 1h)") var atLeast: String?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       guard (amount != nil) != revealed else {
@@ -155,7 +155,7 @@ struct SwapCommand: AsyncParsableCommand {
       commandName: "refund", abstract: "Return a lock to its payer after the deadline.")
     @Option(help: "The lock's hash.") var hash: HashArgument
     @Option(help: "Owner of the lock: a key name or a main account's ID. (default: the key's)") var payer: String?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       let locator: KeyLocator = KeyLocator(socket: signing.submit.socket.socket)

@@ -29,7 +29,7 @@ struct AccountCommand: AsyncParsableCommand {
   struct Open: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "open", abstract: "Open a sub-account.")
     @Argument(help: "Sub-account number, from 1 to 32.") var number: UInt8
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: KeySigningOptions<SocketOption>
 
     func validate() throws {
       guard (1...Limits.maxSubAccounts).contains(number) else {
@@ -110,7 +110,7 @@ struct AccountCommand: AsyncParsableCommand {
         """)
     enum Choice: String, WordArgument { case standard, fullyCollateralised }
     @Argument(help: "standard (portfolio margin) or fullyCollateralised.") var mode: Choice
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       try await signing.send { _ in [.setMarginMode(collateralised: mode == .fullyCollateralised)] }
@@ -135,7 +135,7 @@ struct AccountCommand: AsyncParsableCommand {
     @Option(help: "USD received on top of the transfer at the marks; negative if you pay: --amount=-200")
     var amount: MoneyArgument?
     @Option(help: "How long the authorisation is valid, such as 60s or 2h, at most 24h.") var within: String = "10m"
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     private func span() throws -> Timestamp {
       guard let span = TimeSpan.parse(within), span > 0, span <= Limits.maxAcceptanceTime else {

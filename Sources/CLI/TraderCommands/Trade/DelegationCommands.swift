@@ -46,7 +46,7 @@ extension KeyCommand {
     var lifetime: SpanArgument?
     @Option(help: "Number of blocks from now for which the delegation is valid.") var blocks: UInt64?
     @Option(help: "Last block height at which the delegation is valid.") var untilHeight: UInt64?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if [lifetime != nil, blocks != nil, untilHeight != nil].count(where: { $0 }) != 1 {
@@ -109,7 +109,7 @@ extension KeyCommand {
 
     @Argument(help: "Key name, address or public key.") var delegate: String
     @Flag(exclusivity: .exclusive) var orders: Orders = .cancelOrders
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func run() async throws {
       let key = try KeyCommand.publicKey(delegate, signing)
@@ -128,7 +128,7 @@ extension KeyCommand {
     }
   }
 
-  private static func publicKey(_ text: String, _ signing: SigningOptions) throws -> PublicKey {
+  private static func publicKey(_ text: String, _ signing: OwnerSigningOptions) throws -> PublicKey {
     PublicKey(words: try KeyLocator(socket: signing.submit.socket.socket).account(text).words)
   }
 }

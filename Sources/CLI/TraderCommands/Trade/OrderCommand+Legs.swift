@@ -32,7 +32,7 @@ extension OrderCommand.Place {
     order.price = try price.map { try MoneyArgument(typed: money(try spread.listed(price: $0.value))) }
     guard !seal.sealed else { throw order.sealingRefusal(spread, terms) }
 
-    let account = try signing.principal.account(socket: signing.submit.socket.socket, key: key.publicKey)
+    let account = try signing.principal(of: key.publicKey)
     let directory = ComboDirectory(
       api: try signing.submit.api(), terms: terms, key: key, account: account, timeout: signing.duration)
     order.instrument = InstrumentName.format(try await directory.combo(for: spread), underlyings: terms.underlyings)

@@ -24,7 +24,7 @@ struct LiquidationCommand: AsyncParsableCommand {
     @Option(help: "Percentage of each position to take over, such as 50 or 12.5%.") var percent: Share
     @Option(help: "Reject the bid if the reward for your share is below this amount in USD.") var leastReward:
       MoneyArgument?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     /// In 1e-6.
     struct Share: TypedArgument {
@@ -57,7 +57,7 @@ struct LiquidationCommand: AsyncParsableCommand {
       discussion: "Backstop providers receive the positions pro rata at mark prices, with the maximum reward.")
     @Option(help: "Maximum maintenance margin, in USD, to take from one account in one round; 0 cancels the offer.")
     var limit: MoneyArgument
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if limit.value < 0 { throw ValidationError("--limit is \(limit), but must not be negative.") }
@@ -82,7 +82,7 @@ struct FundCommand: AsyncParsableCommand {
         may be assessed once more for the same amount.
         """)
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
@@ -97,7 +97,7 @@ struct FundCommand: AsyncParsableCommand {
       abstract: "Withdraw a contribution after its notice period, unless a pending loss could reach it.",
       discussion: "It returns to your account. To take cash out of the network, use `novation withdraw`.")
     @Option(help: "USD of your contribution to the default fund, at most 6 decimals.") var amount: MoneyArgument
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
@@ -120,7 +120,7 @@ struct FundCommand: AsyncParsableCommand {
     @Flag(name: .customLong("gift"), help: "Give the money away for good.")
     var isMeant: Bool = false
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
-    @OptionGroup var signing: SigningOptions
+    @OptionGroup var signing: OwnerSigningOptions
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }

@@ -90,7 +90,7 @@ struct Attester: Duty {
       case .valid, .invalid: true
       // SHARD-1: a shard never runs ahead of its anchor. Otherwise an upgrade would put any fraud beyond judgement.
       case .needsVersion(let version):
-        try await session.anchor.reader.status().protocolVersion < version
+        try await session.anchor.reader.protocolVersion() < version
       case .crashes: false
       }
     guard isVerdict else { throw CommandFailure(.failed, "no verdict on checkpoint \(id.number): it is \(outcome)") }

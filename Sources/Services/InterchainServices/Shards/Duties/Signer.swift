@@ -74,7 +74,7 @@ struct Signer: Duty {
   /// SERVICE-3
   private mutating func reportAnchor(_ view: AnchorView, in session: ShardSession) async throws {
     guard Clock.monotonic >= nextAnchorReport else { return }
-    let version = try await session.anchor.reader.status().protocolVersion
+    let version = try await session.anchor.reader.protocolVersion()
     let bonds = try await session.anchor.reader.bonds(of: view.record.id)
     let anchor = DutyDocument.Anchor(protocolVersion: min(version, newestProtocolVersion), bonded: bonds.map(\.key))
     session.reporter.update { $0.anchor = anchor }

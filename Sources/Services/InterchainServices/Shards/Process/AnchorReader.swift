@@ -106,6 +106,8 @@ final class AnchorReader: Sendable {
     try await api.certifiedRecords(names, atLeast: heightMin.load(ordering: .relaxed), timeout: timeout)
   }
 
+  func protocolVersion() async throws -> ProtocolVersion { try await api.progress(timeout: timeout).protocolVersion }
+
   func status() async throws -> StatusDocument {
     try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
   }

@@ -1,0 +1,92 @@
+// Which key signs, and for which account. There is one group of options for each kind of signer, so that a command offers only
+// what the chain would accept for its action.
+
+package import APIModel
+package import ArgumentParser
+package import Clearing
+package import Client
+package import Platform
+package import Primitives
+
+package protocol Signing: ParsableArguments {
+  associatedtype Node: NodeChoice
+
+  var key: KeyOption { get }
+  var submit: SubmitArguments<Node> { get }
+
+  /// The account that `signer` signs for; nil for its own main account.
+  func principal(of signer: PublicKey) throws -> AccountID?
+}
+
+/// For what a delegated key may do too.
+package struct SigningOptions: Signing {
+  @OptionGroup package var key: KeyOption
+  @OptionGroup var chosen: PrincipalOption
+  @OptionGroup package var submit: SubmitOptions
+
+  package init() {}
+
+  package func principal(of signer: PublicKey) throws -> AccountID? {
+    try chosen.account(socket: submit.socket.socket, key: signer)
+  }
+}
+
+/// For what only an account's own key may do.
+package struct OwnerSigningOptions: Signing {
+  @OptionGroup package var key: KeyOption
+  @OptionGroup package var chosen: SubAccountOption
+  @OptionGroup package var submit: SubmitOptions
+
+  package init() {}
+
+  package func principal(of signer: PublicKey) -> AccountID? { chosen.account(of: AccountID(signer)) }
+}
+
+/// For what a key does in its own name, and for none of its sub-accounts.
+package struct KeySigningOptions<Node: NodeChoice>: Signing {
+  @OptionGroup package var key: KeyOption
+  @OptionGroup package var submit: SubmitArguments<Node>
+
+  package init() {}
+
+  package func principal(of signer: PublicKey) -> AccountID? { nil }
+}
+
+/// For validators, the custodian, the listing authority and the risk manager.
+package typealias OperatorSigningOptions = KeySigningOptions<LocalSocketOption>
+
+extension Signing {
+  package var duration: Duration { submit.timeout.timeout.duration }
+
+  /// That the key signs for, without opening the key.
+  package func account() throws -> AccountID {
+    let key = try KeyLocator(socket: submit.socket.socket).publicKey(key.key)
+    return try principal(of: key) ?? AccountID(key)
+  }
+
+  package func terms() async throws -> NetworkTerms { try await submit.terms() }
+
+  /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
+  /// A command that has opened the key passes it as `opened`, so that its password is asked for once.
+  package func send(
+    with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil,
+    seal: SealOptions? = nil,
+    hints: [RejectionCode: String] = [:],
+    adding: (ReceiptDocument) async -> ReceiptFacts = { _ in ReceiptFacts() },
+    _ actions: (NetworkTerms) async throws -> [Action]
+  ) async throws {
+    let opened = try opened ?? key.open(socket: submit.socket.socket)
+    let terms = try await submit.terms(isSealed: seal?.sealed == true)
+    let actions: [Action] = try await actions(terms)
+    let account: AccountID? = try principal(of: opened.publicKey)
+    var result = try await submit.submit(
+      actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal)
+    if let hint = result.rejection.flatMap({ hints[$0] }) { result.failure?.hint = hint }
+    try await submit.report(
+      result,
+      figures: RejectionFigures(
+        api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions,
+        isSealed: seal?.sealed == true),
+      adding: adding)
+  }
+}
