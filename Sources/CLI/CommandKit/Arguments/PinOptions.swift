@@ -37,7 +37,8 @@ package struct PinOptions: ParsableArguments {
   }
 
   /// The node's API under the given pin, or the remembered one. A remote node proves its receipts unless `proven` is false.
-  package func api(_ node: some NodeChoice, isSealed: Bool = false, proven: Bool? = nil) throws(CommandFailure) -> NodeAPI
+  package func api(_ node: some NodeChoice, isSealed: Bool = false, proven: Bool? = nil) throws(CommandFailure)
+    -> NodeAPI
   {
     var api = NodeAPI(client: node.api.client, pin: try pin(usesEnvironment: isSealed || node.socket == nil))
     api.releaseCheck = node.api.releaseCheck

@@ -103,7 +103,9 @@ package struct SealOptions: ParsableArguments {
       timeoutSeconds: options.timeout.timeout.value)
   }
 
-  private func source(_ chain: Digest, _ options: SubmitArguments<some NodeChoice>) throws(CommandFailure) -> SealingKeySource {
+  private func source(_ chain: Digest, _ options: SubmitArguments<some NodeChoice>) throws(CommandFailure)
+    -> SealingKeySource
+  {
     let api: NodeAPI = try options.api(isSealed: true)
     guard api.pin != nil || options.socket.socket.map(SocketListener.isLocalNode) == true else {
       let reason: String =

@@ -359,7 +359,9 @@ extension OperatorSigningOptions {
     try await submit.socket.api.read(StatusDocument.self, at: RequestPath("status"), timeout: duration)
   }
 
-  func protocolVersion() async throws -> ProtocolVersion { try await submit.socket.api.progress(timeout: duration).protocolVersion }
+  func protocolVersion() async throws -> ProtocolVersion {
+    try await submit.socket.api.progress(timeout: duration).protocolVersion
+  }
 
   /// What happens now, for people.
   func next(_ text: String) {

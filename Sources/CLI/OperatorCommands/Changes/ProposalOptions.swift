@@ -114,7 +114,9 @@ struct ProposalOptions: ParsableArguments {
     try await step.waitUntilSafe()
   }
 
-  private func forecast(_ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep, latency: LatencyArgument?) {
+  private func forecast(
+    _ change: ValidatorChange, _ document: ValidatorsDocument, _ step: ChangeStep, latency: LatencyArgument?
+  ) {
     step.show()
     let forecast = ProposalForecast(change, document, latency: latency?.value)
     if signing.submit.json.json {

@@ -235,7 +235,8 @@ extension ValidatorCommand {
 
     func run() async throws {
       let document = try await options.validators()
-      try await options.propose(rotation.change(of: options.identity(in: document), in: Roster(document)), document, risk: risk)
+      try await options.propose(
+        rotation.change(of: options.identity(in: document), in: Roster(document)), document, risk: risk)
     }
   }
 }

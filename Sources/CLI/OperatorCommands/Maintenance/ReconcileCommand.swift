@@ -36,7 +36,8 @@ struct ReconcileCommand: AsyncParsableCommand {
     .notDue: "a debtor has a withdrawal that may have been paid: report it with `novation attest payment`",
   ]
 
-  private static func send(_ signing: OperatorSigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws {
+  private static func send(_ signing: OperatorSigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws
+  {
     try await signing.send(hints: hints) { try actions($0) }
   }
 

@@ -174,7 +174,9 @@ extension ShardCommand {
     }
 
     /// Reads a shard's genesis file, and refuses it unless it belongs to the node's network.
-    static func checking(_ file: String, _ signing: OperatorSigningOptions) async throws -> (anchor: Anchor, shard: Genesis) {
+    static func checking(_ file: String, _ signing: OperatorSigningOptions) async throws -> (
+      anchor: Anchor, shard: Genesis
+    ) {
       let shard: Genesis = try explained { try GenesisFile.read(file) }
       let anchor: Anchor = try await Anchor(signing.submit.socket, timeout: signing.duration)
       if let fault: String = shard.fault(asShardOf: anchor.genesis, groupKey: anchor.groupKey, version: anchor.version)
