@@ -34,12 +34,7 @@ public struct NodeAPI: Sendable {
     self.pin = pin
   }
 
-  /// The document at `path`.
-  public func read(_ path: RequestPath, timeout: Duration) async throws(CommandFailure) -> JSONValue {
-    try await document(.get(Self.limited(path, timeout)), timeout)
-  }
-
-  /// The same as one of the API's types.
+  /// The document at `path`, as one of the API's types.
   public func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath, timeout: Duration)
     async throws(CommandFailure) -> Document
   {
@@ -66,15 +61,6 @@ public struct NodeAPI: Sendable {
     let body = Array(lines.joined(separator: [0x0a]))
     let request = HTTPRequest.post(path, contentType: "application/x-ndjson", body: body)
     return try NodeAnswer<FeedDocument>(await self.body(request, timeout)).document
-  }
-
-  private func document(_ request: HTTPRequest, _ timeout: Duration) async throws(CommandFailure) -> JSONValue {
-    let bytes: [UInt8] = try await body(request, timeout)
-    do {
-      return try JSONText.read(JSONValue.self, bytes)
-    } catch {
-      throw Self.failure(.malformed("not JSON: \(error)"))
-    }
   }
 
   /// Of a reply with status 200.

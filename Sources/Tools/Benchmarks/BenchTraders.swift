@@ -181,11 +181,7 @@ package struct BenchNetwork: Sendable {
   }
 
   package static func instruments(of api: NodeAPI) async throws(CommandFailure) -> [InstrumentDocument] {
-    let document = try await api.read(RequestPath("instruments"), timeout: .seconds(5))
-    guard let list = JSONText.parse(InstrumentsDocument.self, Array(JSONText.render(document).utf8)) else {
-      throw NodeAPI.failure(.malformed("/v1/instruments"))
-    }
-    return list.instruments
+    try await api.read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout: .seconds(5)).instruments
   }
 
   /// The instruments with the highest marks in ticks: prices around them differ.

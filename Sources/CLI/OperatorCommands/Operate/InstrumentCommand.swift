@@ -193,10 +193,8 @@ struct InstrumentCommand: AsyncParsableCommand {
     }
 
     private func inForce() async throws -> ListingRuleDocument? {
-      let reply = try await signing.submit.socket.api.read(RequestPath("listing-rules"), timeout: signing.duration)
-      guard let document = JSONText.parse(ListingRulesDocument.self, Array(JSONText.render(reply).utf8)) else {
-        throw NodeAPI.failure(.malformed("/v1/listing-rules"))
-      }
+      let document = try await signing.submit.socket.api.read(
+        ListingRulesDocument.self, at: RequestPath("listing-rules"), timeout: signing.duration)
       return document.rules.first { $0.underlying == underlying.uppercased() }
     }
 

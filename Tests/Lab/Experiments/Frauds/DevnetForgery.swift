@@ -51,7 +51,7 @@ public struct DevnetForgery: Sendable {
       throw DevnetError("\(shard.entry.name) is \(state.shard.state)")
     }
     // Before anything is stopped.
-    _ = try await node.read(RequestPath("accounts", account.hex), timeout: DevnetAnchor.timeout)
+    _ = try await node.account(account, timeout: DevnetAnchor.timeout)
 
     // A key that signed two checkpoints of one number would be slashed for that instead, without any replay.
     await DevnetProcess.stop(shard.signers.map(\.process), called: "signers", progress: progress)

@@ -108,9 +108,7 @@ public struct VenueBench {
 
   private var height: Height {
     get async throws {
-      let status = try await NodeAPI(socket: bench.network.sockets[0]).read(
-        RequestPath("status"), timeout: .seconds(10))
-      return JSONText.parse(StatusDocument.self, Array(JSONText.render(status).utf8))?.height ?? 0
+      try await NodeAPI(socket: bench.network.sockets[0]).progress(timeout: .seconds(10)).height
     }
   }
 
@@ -193,7 +191,7 @@ public struct VenueBench {
   private func reach(_ height: Height) async throws {
     guard case .unix(let path) = observer.socket else { return }
     let read = RequestPath("oracle").with("consistency", "causal").with("atLeast", "\(height)")
-    _ = try await NodeAPI(socket: path).read(read, timeout: .seconds(30))
+    _ = try await NodeAPI(socket: path).read(OracleDocument.self, at: read, timeout: .seconds(30))
   }
 
   private mutating func saturateQuotes() async throws {

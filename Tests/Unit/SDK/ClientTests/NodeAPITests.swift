@@ -22,7 +22,7 @@ import Wire
   private func read(_ answer: TestAnswer) async throws -> CommandFailure? {
     let server = try await TestServer { _ in answer }
     do {
-      _ = try await NodeAPI(socket: server.socket).read(RequestPath("status"), timeout: .hang)
+      _ = try await NodeAPI(socket: server.socket).read(JSONValue.self, at: RequestPath("status"), timeout: .hang)
       return nil
     } catch {
       return error
