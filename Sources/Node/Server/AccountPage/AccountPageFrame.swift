@@ -4,6 +4,7 @@
 import APIModel
 import HTTPTypes
 import Hummingbird
+import PageAssets
 import Platform
 
 struct AccountPageFrame {
@@ -46,7 +47,7 @@ struct AccountPageFrame {
     let status = market.status
     let lag = status.syncing ? ["This node is catching up, so its figures are out of date."] : []
     return """
-      \(HTML.head(title: title, style: DashboardAssets.style + AccountPageAssets.style, nonce: nonce))
+      \(HTML.head(title: title, style: PageAssets.accountStyle, nonce: nonce))
       <header><h1>Account</h1><p>\(escaped(status.network)) network <span id=live class=quiet role=status></span></p>
       <form><input name=address aria-label=Address placeholder="Address (never a secret key)" autocomplete=off \
       autocapitalize=off spellcheck=false value="\(escaped(String(typedAddress.prefix(Self.typedLengthMax))))">\
@@ -54,7 +55,7 @@ struct AccountPageFrame {
       <main>\(HTML.alerts(status.marketWarnings, id: "halts"))\
       \(HTML.alerts(lag + warnings + (status.priceWarnings ?? []), id: "warnings"))\(body)\
       <footer><p>\(footer)</p></footer></main>
-      <script nonce=\(nonce)>\(AccountPageAssets.script)</script></body></html>
+      <script nonce=\(nonce)>\(PageAssets.accountScript)</script></body></html>
 
       """
   }

@@ -4,6 +4,7 @@
 import APIModel
 import Clearing
 import Node
+import PageAssets
 import Platform
 import Primitives
 
@@ -32,7 +33,7 @@ struct DashboardPage {
     let status = data.status
     let raises = status.underlyings.flatMap(\.measures).filter { !$0.restrictsTrading }.map(\.summary)
     return """
-      \(HTML.head(title: status.name, style: DashboardAssets.style, nonce: nonce))
+      \(HTML.head(title: status.name, style: PageAssets.dashboardStyle, nonce: nonce))
       \(HTML.alerts(status.marketWarnings, id: "halts"))
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p>\(accountLink)</header>
       <main>\(HTML.alerts(raises + (status.priceWarnings ?? []) + status.warnings, id: "warnings"))
@@ -48,7 +49,7 @@ struct DashboardPage {
       <footer id=foot><p>Height \(status.height) of chain <code>\(status.chainId)</code>, state root
       <code>\(status.stateRoot)</code>. All figures come from this final state as reported by one node. Verify them with
       <code>novation query --proof</code> and <code>novation verify</code>. <a href="/metrics">Metrics</a></p></footer>
-      <script nonce=\(nonce)>\(DashboardPrices.script)\(DashboardAssets.script)</script></body></html>
+      <script nonce=\(nonce)>\(PageAssets.dashboardScript)</script></body></html>
 
       """
   }

@@ -61,40 +61,4 @@ struct DashboardPrices {
     let state = others.allSatisfy { $0.state == first.state } ? String(describing: first.state) : "restricted"
     return others.count == listed.count ? (state, "warn") : ("open, \(others.count) \(state)", "good")
   }
-
-  /// Draws the last two hours: the prices that the page has seen, and the closes of one-minute candles where the node has
-  /// them. The line breaks where there was no price for more than two minutes.
-  static let script: String = """
-    const charts=[...document.querySelectorAll('#prices article')].map(card=>{
-    const chart={card,seen:[],closes:[],asked:false,nextFetch:0,note:''};card.querySelector('figure').hidden=false;
-    card.querySelector('button').onclick=()=>{chart.asked=true;plot(chart)};return chart});
-    async function fetchCandles(chart){chart.nextFetch=Date.now()+60000;
-    try{const r=await fetch(`/v1/candles/${chart.card.dataset.symbol}?interval=1m&limit=120&consistency=local`,
-    {signal:AbortSignal.timeout(20000)});
-    if(r.status==503)chart.nextFetch=Date.now()+5000;
-    chart.note=r.ok?'':r.status==503?'; the history is not ready':'; no history';
-    if(r.ok)chart.closes=(await r.json()).candles.map(c=>[Date.parse(c.time)+60000,+c.close]).filter(p=>isFinite(p[0]+p[1]))}
-    catch{chart.note='; no history'}draw(chart)}
-    function plot(chart){const {time,price,history}=chart.card.querySelector('.quote').dataset,seen=chart.seen;
-    if(time&&+time>(seen.at(-1)?.[0]??0)&&seen.push([+time,+price])>7200)seen.shift();
-    chart.card.querySelector('button').hidden=history!='unbuilt'||chart.asked;
-    if((history=='built'||chart.asked)&&Date.now()>=chart.nextFetch)fetchCandles(chart);draw(chart)}
-    function draw({card,seen,closes,note}){const svg=card.querySelector('svg'),caption=card.querySelector('figcaption span');
-    if(!seen.length){caption.textContent='Waiting for a price';return}
-    const [end,last]=seen.at(-1),points=[...closes,...seen].filter(([t])=>t<=end&&t>=end-72e5).sort((a,b)=>a[0]-b[0]);
-    const start=Math.min(points[0][0],end-30000),prices=points.map(p=>p[1]),low=Math.min(...prices),high=Math.max(...prices);
-    const room=Math.max((high-low)/10,last/20000),bottom=low-room,span=high+room-bottom;
-    const digits=Math.min(6,Math.max(0,1-Math.floor(Math.log10(span))));
-    const usd=p=>p.toLocaleString('en-US',{minimumFractionDigits:digits,maximumFractionDigits:digits});
-    const right=svg.clientWidth-12-7*usd(high).length,floor=svg.clientHeight-20,clock=t=>new Date(t).toISOString().slice(11,19);
-    const x=t=>((t-start)/(end-start)*right).toFixed(1),y=p=>(floor-(p-bottom)/span*(floor-6)).toFixed(1);
-    svg.innerHTML=[0,.5,1].map((part,i)=>{const p=bottom+span*part,t=start+(end-start)*part;
-    return `<line class="grid" x1="0" x2="${right}" y1="${y(p)}" y2="${y(p)}"/><text x="${right+8}" y="${y(p)}" dy="4">${usd(p)}</text>`+
-    `<text x="${x(t)}" y="${floor+16}" text-anchor="${['start','middle','end'][i]}">${clock(t)}</text>`}).join('')+
-    `<path class="line s0" d="${points.map(([t,p],i)=>(i&&t-points[i-1][0]<=12e4?'L':'M')+x(t)+' '+y(p)+'h0').join('')}"/>`+
-    `<circle class="bar" cx="${right}" cy="${y(last)}" r="3"/>`;
-    const change=Math.round((last/prices[0]-1)*1e4)/100,text=`${change<0?'':'+'}${change.toFixed(2)}% since ${clock(points[0][0])} UTC`;
-    caption.textContent=text+note;svg.setAttribute('aria-label',`${card.dataset.symbol} index, ${text}`)}
-    charts.forEach(plot);addEventListener('resize',()=>charts.forEach(draw));
-    """
 }
