@@ -21,7 +21,10 @@ import Wire
     serving records: CertifiedRecords, document: JSONValue = .null, pinning key: PublicKey? = nil,
     _ body: (NodeAPI) async throws -> R
   ) async throws -> R {
-    let genesis: JSONValue = ["bytes": .string(Hex.encode(fixture.genesis.wireBytes))]
+    var founding = GenesisDocument(
+      genesis: fixture.genesis, at: ReadPoint(height: 0, stateRoot: "", consistency: "local"))
+    founding.bytes = Hex.encode(fixture.genesis.wireBytes)
+    let genesis = JSONValue.object(JSONValue.members(of: founding))
     let server = try await TestServer { request in
       guard let names = try? WireReader.decode(RecordsRequest.self, from: request.body).names else {
         return .reply(status: 200, body: JSONText.render(request.target.hasPrefix("/v1/genesis") ? genesis : document))
