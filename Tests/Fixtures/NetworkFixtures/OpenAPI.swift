@@ -3,7 +3,7 @@
 struct OpenAPI {
   let document: JSON
 
-  private static let parsed: Result<JSON, any Error> = Result { try PlainYAML.parse(Package.text("docs/openapi.yaml")) }
+  private static let parsed: Result<JSON, any Error> = Result { try JSON(yaml: Package.text("docs/openapi.yaml")) }
   private let patterns: PatternCache = PatternCache()
 
   init() throws { document = try Self.parsed.get() }

@@ -56,14 +56,6 @@ import Testing
       #expect(!prose.contains("socket") && !prose.contains("listener"), "\(path)")
     }
   }
-
-  @Test func theReaderRefusesWhatItDoesNotKnow() {
-    for text in [
-      "a: |\n  b", "a: b: c", "a: 'b'", "a:\n", "a: {b: c}", "a: 1\na: 2", "a: \"b", "a: 1\n   b: 2",
-    ] {
-      #expect(throws: PlainYAML.Fault.self, "\(text)") { try PlainYAML.parse(text) }
-    }
-  }
 }
 
 extension NetworkTests {
