@@ -20,12 +20,11 @@ struct TuneCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "status", abstract: "Show a node's settings in force, and the measurements behind them.")
 
-    @OptionGroup var socket: SocketOption
+    @OptionGroup var socket: LocalSocketOption
     @OptionGroup var timeout: TimeoutOption
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
-      try socket.requireSocket()
       let report = try await socket.api.answer(
         TuningDocument.self, at: RequestPath("tuning"), timeout: timeout.timeout.duration)
       if json.json { return Terminal.output.line(JSONText.render(report)) }

@@ -119,13 +119,17 @@ extension NetworkTests {
       expect(try run(["status"], "NOVATION_CA_FILE=", "SSL_CERT_FILE=" + proxy.caFile), 0, "in sync")
     }
 
-    @Test func operatorsCommandsNeedTheSocket() {
+    @Test func operatorsCommandsNeedTheSocket() throws {
       let key = ["--key", devnet.home(0) + "/identity.key"]
       let commands = [
         ["oracle", "publish"], ["tune", "status"], ["validator", "safe-to-stop"], ["validator", "approve", "1"] + key,
         ["validator", "bond", "post", "1"] + key, ["validator", "retire"] + key,
       ]
-      for command in commands { expect(run(command), 2, "is for operators") }
+      let environment = ["NOVATION_NODE=" + proxy.url, "NOVATION_CA_FILE=" + proxy.caFile, try #require(Program.path)]
+      for command in commands {
+        expect(run(command), 2, "--node")
+        expect(Program.runTool(environment + command), 2, "is for operators")
+      }
       expect(run(["status", "--socket", devnet.socket(0)]), 2, "either --node or --socket")
       expect(devnet.run(["status", "--node", "localhost:\(proxy.port)"]), 2, "must start with https://")
       expect(devnet.run(["status", "--node", proxy.url, "--ca-file", devnet.keyPath("bob")]), 2, "PEM")
