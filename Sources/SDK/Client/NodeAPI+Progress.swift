@@ -13,6 +13,21 @@ extension NodeAPI {
     package var rules: ProtocolRules { ProtocolRules(version: protocolVersion) }
   }
 
+  /// The same for what a shard's watcher and a sealed order must know of the node itself.
+  package struct NodeCondition: Decodable {
+    package struct Fallback: Decodable {
+      package let active: Bool
+    }
+
+    package let newestProtocolVersion: ProtocolVersion
+    package let syncing: Bool
+    package let fallback: Fallback
+  }
+
+  package func condition(timeout: Duration) async throws(CommandFailure) -> NodeCondition {
+    try await read(NodeCondition.self, at: RequestPath("status"), timeout: timeout)
+  }
+
   /// On the node's word.
   package func progress(timeout: Duration) async throws(CommandFailure) -> NetworkProgress {
     try await read(NetworkProgress.self, at: RequestPath("status"), timeout: timeout)

@@ -51,7 +51,7 @@ public struct SealingKeySource: Sendable {
     } catch {
       // An election can outlast a linearizable read. The proof limits the key's age without one.
       guard error.code == .failed,
-        let status = try? await api.read(StatusDocument.self, at: RequestPath("status"), timeout: .seconds(2)),
+        let status = try? await api.condition(timeout: .seconds(2)),
         status.fallback.active
       else { throw error }
       return try await provenKey(at: path.with("consistency", "local"), timeout: timeout)

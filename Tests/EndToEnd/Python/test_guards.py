@@ -134,6 +134,11 @@ class GuardTests(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "at 40 is far"):
             shared().command("submit", file, f"--key={shared().key_file('maker1')}", f"--socket={shared().socket}")
 
+    def test_an_amendment_is_not_judged_by_a_later_order_with_its_client_id(self) -> None:
+        execute(self.sender, n.Place(CALL, "sell", 1, 900, client_id=905))
+        actions = n.Amend(client_id=905, price=40), n.Cancel(client_id=905), n.Place(CALL, "buy", 1, 300, client_id=905)
+        self.assertRaisesRegex(n.InvalidInput, "selling .* at 40 is far", self.sender.submit, *actions)
+
     def test_a_retry_gets_the_first_receipt_although_its_price_is_far_by_now(self) -> None:
         _, sender = self.behind_proxy()
         generous = n.Place(CALL, "buy", 1, 3650, time_in_force="ioc")

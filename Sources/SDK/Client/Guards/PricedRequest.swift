@@ -68,6 +68,7 @@ struct PricedRequest {
     let isLevelOfContract = trigger.source == .mark || order.instrument.kind == .future
     // A stop and a take-profit can share one limit, which then lies beyond the stop.
     let sharing = linked.filter { $0.order.price == order.price && $0.order.instrument == order.instrument }
+      .filter { $0.source == trigger.source || order.instrument.kind == .future }
     let level = sharing.map(\.level).reduce(trigger.level, order.side == .buy ? max : min)
     let use = PriceLimit.Use.triggered(level: isLevelOfContract ? level : nil)
     var limit = PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)

@@ -239,7 +239,7 @@ class MarketMemory:
                 for expiry in rows(underlying, "expiries")
             }
             self._forwards = Forwards(forwards, datetime.fromisoformat(oracle["marketTime"]).astimezone())
-        except (LookupError, TypeError, ValueError) as error:
+        except (LookupError, OverflowError, TypeError, ValueError) as error:
             raise ReadError(f"the oracle's prices are malformed: {error!r}", "badResponse") from None
         self._read_at["oracle"] = time.monotonic()
 

@@ -4,7 +4,7 @@ A price that is far from the mark is refused, whatever the book shows. The book 
 what looks like depth may be the sender's own order. Times are monotonic ones.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
@@ -34,7 +34,7 @@ class PriceRule:
         """Those of the actions, with the amendments whose orders are known, and the volatility orders."""
         limits = [limit for action in actions for limit in limits_in(action)]
         limits += [limit for action in actions for limit in cash_limits_in(action, self._signer)]
-        amended = (self._limit_of_amendment(each, actions) for each in actions if isinstance(each, Amend))
+        amended = (self._limit_of_amendment(*each) for each in _amendments_in(actions))
         in_volatility = (self._limit_in_volatility(*each) for each in volatility_orders_in(actions))
         return limits + [limit for limit in (*amended, *in_volatility) if limit]
 
@@ -95,14 +95,12 @@ class PriceRule:
             objection = objection._replace(advice="check the price, close with a reduce-only market order")
         return coin_price or objection
 
-    def _limit_of_amendment(self, amendment: Amend, actions: Sequence[Action]) -> Limit | None:
+    def _limit_of_amendment(self, amendment: Amend, placed: Place | None) -> Limit | None:
         if amendment.price is None:
             return None
         price = to_units(amendment.price, DOLLARS, "price")
-        # No node knows an order yet that this transaction places.
-        for placed in orders_in(actions):
-            if amendment.order is None and placed.client_id == amendment.client_id:
-                return limit_of_order(placed, price)
+        if placed:
+            return limit_of_order(placed, price)
         order = self._memory.order(self._account, amendment)
         if order is None or order.price == price:
             return None
@@ -147,10 +145,20 @@ class PriceRule:
         return Objection(remark, "give the price for the combo's listed legs, as the order shows it")
 
     def _amends_unknown_order(self, actions: Sequence[Action]) -> bool:
-        return any(isinstance(each, Amend) and self._memory.order(self._account, each) is None for each in actions)
+        earlier = (amendment for amendment, placed in _amendments_in(actions) if placed is None)
+        return any(self._memory.order(self._account, amendment) is None for amendment in earlier)
 
     def _prices(self, limit: Limit) -> MarkedPrices | None:
         return MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
+
+
+def _amendments_in(actions: Sequence[Action]) -> Iterator[tuple[Amend, Place | None]]:
+    """Each with its order, if this transaction has placed that before. No node knows such an order yet."""
+    placed: dict[int | None, Place] = {}
+    for action in actions:
+        if isinstance(action, Amend):
+            yield action, placed.get(action.client_id)
+        placed.update((order.client_id, order) for order in orders_in([action]) if order.client_id is not None)
 
 
 def _is_far_at_index_level(limit: Limit, level: int, prices: MarkedPrices) -> bool:

@@ -108,9 +108,7 @@ final class AnchorReader: Sendable {
 
   func protocolVersion() async throws -> ProtocolVersion { try await api.progress(timeout: timeout).protocolVersion }
 
-  func status() async throws -> StatusDocument {
-    try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
-  }
+  func status() async throws -> NodeAPI.NodeCondition { try await api.condition(timeout: timeout) }
 
   func validators() async throws -> [ValidatorsDocument.Validator] {
     try await api.read(ValidatorsDocument.self, at: RequestPath("validators"), timeout: timeout).validators
