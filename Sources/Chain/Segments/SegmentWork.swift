@@ -1,6 +1,6 @@
 // What replaying a block costs, counted so that every signer gets the same number (SEG-2 of docs/spec/networks/shards.md).
 //
-// `novation bench --shard` measures the time that a unit takes under each kind of load.
+// `novation-lab bench shard` measures the time that a unit takes under each kind of load.
 
 import Clearing
 import Execution

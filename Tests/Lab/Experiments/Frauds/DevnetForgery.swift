@@ -1,5 +1,6 @@
 // Makes a devnet shard's whole committee sign a checkpoint that mints money, to show what the anchor does about it.
 
+import BlockSimulator
 import APIModel
 import Clearing
 import Client

@@ -1,5 +1,6 @@
 // The replay's worker on real segments, and its parent with shell scripts that die in chosen ways.
 
+import BlockSimulator
 import InterchainServices
 import Platform
 import Primitives

@@ -1,5 +1,6 @@
 // The archive's server and client, over the loopback interface.
 
+import BlockSimulator
 import Client
 import Execution
 import InterchainServices

@@ -3,6 +3,7 @@
 import Clearing
 public import Ledger
 public import Primitives
+public import Segments
 import Shards
 import Wire
 
