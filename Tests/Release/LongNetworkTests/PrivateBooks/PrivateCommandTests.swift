@@ -77,7 +77,8 @@ extension NetworkTests {
       let owed = try #require(try succeed("open 7 --seat 0", by: "bob")["owed"].decimal)
       #expect(try succeed("prove 7", by: "bob")["hedge"][0]["quantity"].text == "-0.100")
       #expect(owed > 14_000 && cash(of: "alice") == before - 15_000 + owed)
-      #expect(try succeed("status 7")["seats"].list.isEmpty && succeed("list")["books"].list.count == 1)
+      #expect(try succeed("status 7")["seats"].list.isEmpty)
+      #expect(devnet.ask(["query", "private-book"]).json["books"].list.count == 1)
     }
   }
 }
