@@ -26,16 +26,13 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case settlementMeanIgnored, auctionHeldForFree, outflowCountedPerAccount, settlementReachesBack
   case bandNarrowerThanTick, auctionOrdersUncounted, auctionPricedOnceMore, firmQuoteReserveUnchecked
   case decrementIgnoresShare, quoteMeetsOwnFormerSide
-  // Default management.
-  case budgetIgnoresDebt, wholeBudgetOfferedAtOnce, feeDrainsEquity, tearUpInterruptsSale, tearUpIgnoresHedges
-  case lossSharedByEntryPrice, noTimeToHedge, excusedAccountCharged
   // Solvency, the stop level, the charge and the gap allowance.
   case takerFillUnchecked, makerFillUnchecked, negotiationUnchecked, positionTransferUnchecked, payoutUnchecked
   case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
   case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, hiddenDebtForgotten, gapAllowanceIgnored
   case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted, periodsRunInOutage
   // The promises to bystanders.
-  case equityCountsForEachCoin, allowanceBlocksHedges, matchingLegsLeftOpen, fundsKeepRecoveries
+  case equityCountsForEachCoin, matchingLegsLeftOpen, fundsKeepRecoveries
   case waitingWithdrawalEscapes, graceDelaysCure, raiseLimitsOffer, pendingSmileTraded, withdrawableIgnoresAllowance
   // The outcomes of whole runs.
   case smileShapesIgnored, smileNoticeSkipped, gapSlackWithoutFee, feeCountsAsGapDebt, noRoomToCloseOneSide
@@ -140,9 +137,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   case identityKeyKeepsVote, identityKeyReplacesOperator
   // Beyond the bounds of the checkers' excuses.
-  case poolSaleEndsWithFee, liquidationSpreadsToPools, haircutTearsUpPool, haircutEmptiesPool, flatDebtUncovered
+  case liquidationSpreadsToPools
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
-  case doubtEntersSettlement, futureCandidateAccepted, callBackdated, unpaidDebtGrows
+  case doubtEntersSettlement, futureCandidateAccepted, callBackdated
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

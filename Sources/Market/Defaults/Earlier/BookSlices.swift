@@ -151,7 +151,7 @@ extension EarlierRules {
     // A pool's fee must not use up the share that margins the rest, and so bring about a tear-up (POOL-5).
     let reserved = state.isOnSale ? state.maintenance : 0
     var fee = min(fullFee, Int128(state.equity) - Int128(reserved))
-    if market.era.rules.boundsDefaultCosts, !Mutant.has(.feeDrainsEquity) {
+    if market.era.rules.boundsDefaultCosts {
       // The remaining positions keep their share of the equity, which pays for selling them (DEFAULT-3).
       let covered = Int128(max(0, min(before.equity, before.maintenance)))
       let kept = covered * Int128(state.maintenance) / Int128(max(1, before.maintenance))

@@ -79,8 +79,7 @@ extension EarlierRules {
       .saturatingAdding(market.portfolios.cash(.defaultFund))
     let limit = record.limit(debt: state.debt, margin: state.maintenance, funds: max(0, funds))
     let lastTurns = market.terms.liquidation.lastTurns
-    var turn = min(closeOutTurns(of: key, defaults: defaults, in: market), lastTurns)
-    if Mutant.has(.wholeBudgetOfferedAtOnce) { turn = lastTurns }
+    let turn = min(closeOutTurns(of: key, defaults: defaults, in: market), lastTurns)
     let offer = Int128(limit) * Int128(turn) / Int128(lastTurns)
     return CloseOutTerms(offer: Amount(clamping: offer), limit: limit)
   }
@@ -90,9 +89,7 @@ extension EarlierRules {
   static func defersTearUp(
     of account: AccountIndex, after stage: LiquidationStage, defaults: DefaultManagement, in market: inout MarketState
   ) -> Bool {
-    guard market.era.rules.boundsDefaultCosts, stage != .tearUp, !Mutant.has(.tearUpInterruptsSale) else {
-      return false
-    }
+    guard market.era.rules.boundsDefaultCosts, stage != .tearUp else { return false }
     let margin = market.portfolios.requirement(account).maintenance
     let key = market.portfolios[account].key
     return defaults.closeOuts[key]?.isProgressing(margin: margin) ?? true

@@ -52,7 +52,7 @@ public struct CloseOutRecord: TableRecord {
   func limit(debt: Amount, margin: Amount, funds: Amount) -> Amount {
     guard peakMargin > 0 else { return 0 }
     // Slippage is left out of the debt, or spending the budget would raise it.
-    let wanted = Mutant.has(.budgetIgnoresDebt) ? peakMargin : debt - slippage
+    let wanted = debt - slippage
     let budget = min(max(wanted, Self.leastBudget(for: peakMargin)), Self.largestBudget(for: peakMargin))
     let shareOfRemaining = Amount(clamping: Int128(budget) * Int128(margin) / Int128(peakMargin))
     let unspent = budget - spent

@@ -69,8 +69,7 @@ extension EarlierRules {
       for (side, part) in zip(sides, parts) where part > 0 {
         var party = parties[side.account] ?? Counterparty(before: market.portfolios.requirement(side.account))
         guard trading.exchange(number, lots: part, from: debtor, to: side.account, in: &market) else { continue }
-        let perLot = Mutant.has(.lossSharedByEntryPrice) ? min(stake, side.gain) : stake
-        party.staked += perLot * Int128(part)
+        party.staked += stake * Int128(part)
         parties[side.account] = party
       }
     }
@@ -114,7 +113,6 @@ extension EarlierRules {
   private static func unhedgedLots(of account: AccountIndex, _ number: InstrumentIndex, in market: inout MarketState)
     -> Quantity
   {
-    guard !Mutant.has(.tearUpIgnoresHedges) else { return 0 }
     let held = market.portfolios.held(account, number)
     let underlying = market.marks[number].underlying
     let marginBefore = market.portfolios.margin(account, in: underlying).maintenance

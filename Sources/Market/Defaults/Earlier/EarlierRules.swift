@@ -56,7 +56,7 @@ enum EarlierRules {
   ) -> Bool {
     let key = market.portfolios[account].key
     guard let record = defaults.liquidations[key], record.stage != .warned else { return false }
-    guard market.era.rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge), awaitsFirstTurn(record) else {
+    guard market.era.rules.separatesDoubtFromAge, awaitsFirstTurn(record) else {
       return true
     }
     let state = market.portfolios.requirement(account)

@@ -47,7 +47,7 @@ extension EarlierRules {
       return false
     }
     let underlying = market.marks[holding.instrument].id.underlying
-    return market.era.rules.separatesDoubtFromAge && !Mutant.has(.outageGraceIgnored) && market.wasInGrace(underlying)
+    return market.era.rules.separatesDoubtFromAge && market.wasInGrace(underlying)
   }
 
   /// The accounts in liquidation and the pools on sale that have had no turn in this round, by their last turn.

@@ -111,9 +111,7 @@ extension EarlierRules {
     of holder: AccountIndex, losing number: InstrumentIndex, into hedges: inout [AccountIndex: HedgesBefore],
     in market: inout MarketState
   ) {
-    guard market.era.protectsBystanders, !market.era.restoresFormerRisk, !Mutant.has(.matchingLegsLeftOpen) else {
-      return
-    }
+    guard market.era.protectsBystanders, !market.era.restoresFormerRisk else { return }
     // A pool's positions answer to those of its book's clients, so only its member can decide which to close.
     guard !market.portfolios[holder].id.isPool else { return }
     hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)

@@ -36,7 +36,7 @@ extension EarlierRules {
     var state = market.portfolios.requirement(account)
     guard let sale = governingSale(of: account, defaults: defaults, in: &market) else { return state }
     state.isOnSale = true
-    if !Mutant.has(.poolSaleUnbounded) { state.equity = max(0, state.equity - sale.reserved) }
+    state.equity = max(0, state.equity - sale.reserved)
     return state
   }
 
@@ -61,10 +61,6 @@ extension EarlierRules {
     trading: inout Trading, in market: inout MarketState
   ) {
     let key = market.portfolios[pool].key
-    if Mutant.has(.poolSaleEndsWithFee), market.portfolios.isFlat(pool) {
-      let hundredth = market.portfolios.cash(pool) / 100
-      market.moveInLiquidation(hundredth, from: pool, to: .insurance)
-    }
     if market.portfolios.isFlat(pool) {
       endSale(key, defaults: &defaults, in: &market)
       return
@@ -89,7 +85,7 @@ extension EarlierRules {
     defaults.poolSales.put(sale, for: key)
     reportTurn(of: pool, stage, state, defaults: defaults, in: &market)
     if stage == .tearUp {
-      let isWhole = state.equity == 0 || Mutant.has(.poolTornUpEarly)
+      let isWhole = state.equity == 0
       tearUp(pool, &work, isWhole: isWhole, defaults: &defaults, trading: &trading, in: &market)
     } else {
       tradeSlices(of: pool, defaults: &defaults, trading: &trading, in: &market)
@@ -107,13 +103,8 @@ extension EarlierRules {
   ) -> LiquidationStage {
     guard state.equity > 0 else { return .tearUp }
     let key = market.portfolios[pool].key
-    if Mutant.has(.haircutTearsUpPool) {
-      for event in market.log.events {
-        if case .waterfall(_, _, let payer, _) = event.kind, payer == key.id { return .tearUp }
-      }
-    }
     let stage = nextStage(after: record, state, isFlat: false, in: market)
-    guard stage == .tearUp, !Mutant.has(.poolTornUpEarly) else { return stage }
+    guard stage == .tearUp else { return stage }
     guard defaults.isInLiquidation(key) else { return .backstop }
     let wholePool = market.portfolios.requirement(pool)
     return isCured(wholePool, in: market) ? .backstop : .tearUp

@@ -17,7 +17,7 @@ extension EarlierRules {
 
   /// Whether the mark of one of the account's positions is in doubt. That is never so before version 3 (DOUBT-4).
   static func holdsPriceInDoubt(_ account: AccountIndex, in market: MarketState) -> Bool {
-    guard market.era.rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge) else { return false }
+    guard market.era.rules.separatesDoubtFromAge else { return false }
     return market.portfolios.positions(of: account).contains {
       market.priceStanding(of: $0.instrument)?.isInDoubt == true
     }
@@ -52,7 +52,7 @@ extension EarlierRules {
         hasFreshIndex = true
         if market.mayLiquidate(on: standing) { continue }
       }
-      if market.era.rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge), standing?.isInDoubt == true {
+      if market.era.rules.separatesDoubtFromAge, standing?.isInDoubt == true {
         let errorPerLot =
           if isIndexFresh[underlying] { markErrorPerLot(number, in: market) } else { market.notionalPerLot(number) }
         credit += Int128(lots.magnitude) * errorPerLot

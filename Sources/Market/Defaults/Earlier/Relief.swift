@@ -47,14 +47,14 @@ extension EarlierRules {
 
   /// While this is true, the account's liquidation does not begin (DEFAULT-7).
   static func hasTimeToHedge(_ account: AccountIndex, _ state: Requirement, in market: MarketState) -> Bool {
-    guard let record = relief(of: account, in: market), !Mutant.has(.noTimeToHedge) else { return false }
+    guard let record = relief(of: account, in: market) else { return false }
     return market.now < record.until && record.excuses(state)
   }
 
   /// While this is true, the account's liquidation pays no fee and no reward (DEFAULT-8).
   static func isExcused(_ account: AccountIndex, _ state: Requirement, in market: MarketState) -> Bool {
     guard !state.isOnSale, let record = relief(of: account, in: market) else { return false }
-    return record.excuses(state) && !Mutant.has(.excusedAccountCharged)
+    return record.excuses(state)
   }
 
   /// The maintenance margin that the account's own trades have brought about.

@@ -14,12 +14,6 @@ extension EarlierRules {
     let round = market.currentRound
     let record = defaults.liquidations[key]
     reviewRelief(of: account, state, defaults: defaults, in: &market)
-    if Mutant.has(.liquidationSpreadsToPools), key.id.isPool, record == nil, defaults.liquidations.count > 0 {
-      var begun = LiquidationRecord(found: round)
-      begun.stage = .book
-      begun.turns = 1
-      defaults.liquidations.put(begun, for: key)
-    }
     guard state.equity < state.maintenance else {
       if record?.stage == .warned { defaults.liquidations.remove(key) }
       // What others paid for the account goes back before anything else can take it (LIQ-9).

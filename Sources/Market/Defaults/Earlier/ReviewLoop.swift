@@ -33,9 +33,9 @@ extension EarlierRules {
     let key = market.portfolios[account].key
     let isCalled = market.portfolios.record(account).marginCall
     let record = defaults.worklists.liquidations[account]
-    guard !Mutant.has(.marginCallTooEarly), !market.reliefs.contains(key),
-      let bounds = market.portfolios.bounds(of: account, isClose: isCalled)
-    else { return false }
+    guard !market.reliefs.contains(key), let bounds = market.portfolios.bounds(of: account, isClose: isCalled) else {
+      return false
+    }
     if let headroom = bounds.headroomToChange(isCalled: isCalled, record, buffer: market.terms.liquidation.buffer) {
       market.portfolios.excuse(account, headroom: headroom)
       return true
@@ -54,7 +54,7 @@ extension EarlierRules {
   ) -> Bool {
     let key = market.portfolios[account].key
     let isCalled = market.portfolios.record(account).marginCall
-    let isWatched = defaults.watches(key, in: market) || Mutant.has(.liquidationSpreadsToPools)
+    let isWatched = defaults.watches(key, in: market)
 
     // The bounded margins are upper bounds (MARGIN-2), so an account that covers them needs no closer look.
     var state = market.portfolios.requirement(account, .bounded).base

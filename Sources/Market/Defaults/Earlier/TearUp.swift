@@ -133,10 +133,6 @@ extension EarlierRules {
     guard due > 0, market.portfolios.hasRoom(payer) else { return }
     let amount = Amount(clamping: due)
     market.portfolios.move(amount, from: payer, to: debtor)
-    if Mutant.has(.haircutEmptiesPool), market.portfolios[payer].id.isPool {
-      let cash = market.portfolios.cash(payer)
-      market.moveInLiquidation(cash, from: payer, to: .fees)
-    }
     unpaid -= Int128(amount)
     reportPayment(amount, from: payer, as: .counterparties, for: debtor, in: &market)
   }

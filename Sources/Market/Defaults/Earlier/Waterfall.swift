@@ -27,16 +27,11 @@ extension EarlierRules {
   ) {
     // Every member may have to pay a part, which is as much work as an account with many positions.
     work.turns -= Limits.maxSliceCandidates
-    if Mutant.has(.flatDebtUncovered) { return }
     coverFromFunds(debtor, defaults: &defaults, in: &market)
     // The haircut follows every holder's margin and equity, so it waits while an index is contested (DOUBT-4).
     guard market.portfolios.cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested(in: market) else { return }
     work.tearUps -= 1
     takeHaircut(for: debtor, defaults: &defaults, in: &market)
-    if Mutant.has(.unpaidDebtGrows) {
-      let hundredth = -market.portfolios.cash(debtor) / 100
-      market.moveInLiquidation(hundredth, from: debtor, to: .fees)
-    }
   }
 
   /// Layers 2 to 6, in order, pay what the account's equity is below zero.

@@ -13,7 +13,7 @@ extension EarlierRules {
     let isTrusted = moment - price.apparentTime <= Limits.freshFor
     let isPastGrace = price.graceUntil <= max(moment, price.time)
     // The mutant that counts doubt as age comes here under later rules too, and it must leave their grace alone.
-    let awaitsGrace = rules.separatesDoubtFromAge && !Mutant.has(.outageGraceIgnored)
+    let awaitsGrace = rules.separatesDoubtFromAge
     return switch use {
     case .reduce: moment - price.apparentTime <= Limits.cancelOnlyAfter
     case .trade: isFresh && isTrusted

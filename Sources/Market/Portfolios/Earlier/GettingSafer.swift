@@ -94,7 +94,7 @@ extension GapRisk {
       let change = Int128(debts(underlying).worst) - Int128(before.debts(underlying).worst)
       growth += mayOffset ? change : max(0, change)
     }
-    return growth * 100 <= credit(since: before) && !Mutant.has(.allowanceBlocksHedges)
+    return growth * 100 <= credit(since: before)
   }
 
   /// The directions in which a change that is not safer needs room: those whose debt has risen, or has not fallen by 3 % of what
