@@ -35,7 +35,8 @@ public final class DefaultMarket {
   /// Each trader has 100 million USD, and the insurance fund 105,000. With `hasModel`, the engine also rolls every block back
   /// once, and is compared with the model.
   public init(
-    version: ProtocolVersion, traders: Int = 6, index: Price = 100_000 * usd, hours: Int64 = 96, hasModel: Bool = true,
+    version: ProtocolVersion = newestProtocolVersion,
+    traders: Int = 6, index: Price = 100_000 * usd, hours: Int64 = 96, hasModel: Bool = true,
     trading: TradingRules = TradingRules(),
     custody: CustodyTerms? = nil, configure: (inout LiquidationParameters) -> Void = { _ in }
   ) {

@@ -34,7 +34,7 @@ public struct MarginSearch {
   /// Of the first expiry.
   private let sheet: [SeriesRisk]
 
-  public init(seed: UInt64, version: ProtocolVersion) {
+  public init(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) {
     var random = SeededRandom(seed: seed)
     func between(_ low: Double, _ high: Double) -> Double {
       low + (high - low) * Double(random.below(1 << 30)) / 0x1p30
