@@ -255,7 +255,7 @@ testFolder("Support") {
   module("ReplicaCluster", uses: ["Replica"])
   module("RandomMarkets", uses: ["Reference"])
   module("LargeHouses", uses: ["Clearing"], .unoptimised)
-  module("RecordedRuns", uses: ["BlockSimulator", "LargeHouses", "RandomMarkets"], .unoptimised)
+  module("RecordedRuns", uses: ["BlockSimulator", "CZstd", "TestSupport"], .unoptimised)
   module("ProfitSearch", uses: ["Clearing"])
   module("FindProfit", uses: ["ProfitSearch"], .unoptimised, as: .executable)
   module("MarginProbe", uses: ["Clearing", "OptionChains", "SmileFit"], .unoptimised, as: .executable)
@@ -328,7 +328,7 @@ testFolder("Checked/Simulation") {
 }
 testFolder("Checked/Mutants") {
   tests("Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "Scenarios"])
-  tests("Digest", uses: ["RecordedRuns"])
+  tests("Digest", uses: ["RandomMarkets", "RecordedRuns"])
 }
 
 // Only `make test-release` and `make test-full` compile these.

@@ -1,8 +1,16 @@
 // A run of the engine whose digest is committed, so that a change to released behaviour shows (docs/spec/development/testing.md).
 //
-// A run is described by one line of text, such as "market seed=7 version=3 to=4 blocks=200 with=sealed". The first word chooses the
-// driver, and the settings say all that the run depends on. In particular they name its protocol versions, so a run never follows
-// `newestProtocolVersion`.
+// A run is described by one line of text, such as "market seed=7 version=3 to=4 blocks=200 with=sealed". The first word is its kind.
+// The kinds in Drivers/ make their blocks as they go, from settings that name their protocol versions, so that a run never follows
+// `newestProtocolVersion`. Every other run replays an `InputFile`, and its settings only say how that file was made:
+//
+//   market                          A random market of the differential tests.
+//   crowd                           Leveraged traders in a wild market, of whom a block reviews only one.
+//   expiry                          An expiry with more positions than a block pays.
+//   pools, poolStates               Traders use up the work for turns, while private books' pools lack margin too.
+//   defaults, crisis, corrections   Short stories of liquidations, of emergency measures and of corrected bookings.
+//   latePrices                      The index jumps while some expiries get no price, which defers gains (CHARGE-6).
+//   rareCases                       A forced sale into an auction, unsafe terms, a shortened grace and an expiry without prices.
 
 import Primitives
 
@@ -21,19 +29,16 @@ public struct RecordedRun {
   public let purposes: [Situation]
   private let drive: Driver
 
-  /// A random market's blocks are generated here, so `play` runs only the engine.
   public init(_ description: String) throws(RunFault) {
     var settings = try RunSettings(description)
-    purposes = try settings.list("reaches", Situation.init)
+    purposes = try settings.purposes()
     switch settings.kind {
-    case "market": drive = try RandomMarketRun(&settings).play
     case "committee": drive = try CommitteeRun(&settings).play
-    case "crowd", "expiry", "pools", "poolStates": drive = try LargeHouseRun(&settings).play
-    case "defaults", "crisis", "corrections", "latePrices": drive = try StoryRun(&settings).play
     case "world", "books", "interchain", "resumption", "correction": drive = try SimulationRun(&settings).play
-    case "rareCases": drive = try RareCaseRun(&settings).play
     case "shard": drive = try ShardRun(&settings).play
-    default: throw RunFault("there is no run of the kind \(settings.kind)")
+    default:
+      drive = try InputFile(run: description).read().play
+      return
     }
     try settings.requireAllRead()
   }

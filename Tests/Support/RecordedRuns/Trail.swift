@@ -1,12 +1,12 @@
 // What a run did, block by block. Only its digest is committed.
 
-import Primitives
+public import Primitives
 import Sodium
 
 public struct Trail {
   public struct Block: Equatable, CustomStringConvertible {
     let height: Height
-    let version: ProtocolVersion
+    public let version: ProtocolVersion
     let state: Digest
     let events: Digest
     let receipts: Digest

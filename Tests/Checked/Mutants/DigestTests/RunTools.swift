@@ -35,7 +35,23 @@ enum RunTools {
     for description in newRuns {
       let isKnown = try RecordedFiles.digests().contains { $0.run == description }
       try #require(!isKnown, "The run '\(description)' is recorded already.")
-      try RecordedFiles.append(run: description, digest: try RecordedRun(description).play().digest)
+      let trail = try description.hasPrefix("market ") ? recordMarket(description) : RecordedRun(description).play()
+      try RecordedFiles.append(run: description, digest: trail.digest)
+    }
+  }
+
+  /// Writes the run's inputs and plays them from the file. A run that misses its purposes or its last version leaves no file.
+  private static func recordMarket(_ description: String) throws -> Trail {
+    let market = try MarketRecording(description)
+    let file = InputFile(run: description)
+    try file.write(market.inputs)
+    do {
+      let trail = try RecordedRun(description).play()
+      try #require(trail.blocks.last?.version == market.lastVersion, "The run '\(description)' lacks an upgrade.")
+      return trail
+    } catch {
+      try FileManager.default.removeItem(atPath: file.path)
+      throw error
     }
   }
 
