@@ -23,7 +23,7 @@ MOVES = markets.generated_moves(SURFACE)
 class SearchTests(unittest.TestCase):
     def test_margin_8_no_portfolio_loses_more_than_its_margin(self) -> None:
         with Probe(PROGRAM) as probe:
-            findings = search_margin.search(probe, None, SURFACE, MOVES)
+            findings = search_margin.search(probe, SURFACE, MOVES)
         for finding in findings:
             with self.subTest(finding.move):
                 self.assertLessEqual(finding.bound, 1)
@@ -33,16 +33,10 @@ class SearchTests(unittest.TestCase):
 
     def test_a_bent_smile_leaves_a_debt_without_margin_8(self) -> None:
         bends = [move for move in MOVES if move.name.startswith("middle")]
-        for version, mutant in ((5, None), (None, "smileShapesIgnored")):
-            with self.subTest(version=version, mutant=mutant), Probe(PROGRAM, mutant) as probe:
-                findings = search_margin.search(probe, version, SURFACE, bends)
-                self.assertGreater(max(finding.trial.ratio for finding in findings), 1.5)
-                self.assertGreater(max(finding.trial.debt for finding in findings), 0)
-
-    def test_ordinary_portfolios_need_little_more_than_under_version_5(self) -> None:
-        with Probe(PROGRAM) as probe:
-            self.assertTrue(search_margin.report_common_portfolios(probe, None))
-            self.assertTrue(search_margin.report_books(probe, None, SURFACE, seed=1))
+        with Probe(PROGRAM, "smileShapesIgnored") as probe:
+            findings = search_margin.search(probe, SURFACE, bends)
+        self.assertGreater(max(finding.trial.ratio for finding in findings), 1.5)
+        self.assertGreater(max(finding.trial.debt for finding in findings), 0)
 
 
 if __name__ == "__main__":

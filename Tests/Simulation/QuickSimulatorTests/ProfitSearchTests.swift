@@ -5,66 +5,30 @@ import ProfitSearch
 import Testing
 
 @Suite struct ProfitSearchTests {
-  @Test func version3BreaksAPromiseAndTheFindingReplays() throws {
-    var search = Search(seed: 1, version: 3)
-    let found = search.first(within: 200)
-    let finding = try #require(found)
-    let plan = try #require(Plan(finding.plan.description))
-    #expect(Run(plan, version: 3).breaches.map(\.kind).contains(finding.kind))
-    #expect(Run(plan, version: newestProtocolVersion).breaches == [])
-  }
-
-  @Test func version4KeepsOnlyTheFirstFivePromises() {
-    var narrow = Search(seed: 1, version: 4, promises: .firstFive, usesNewerActions: true)
-    #expect(narrow.first(within: 24)?.description == nil)
-    var wide = Search(seed: 1, version: 4, usesNewerActions: true)
-    #expect(wide.first(within: 24) != nil)
-  }
-
-  /// The search found each plan on version 4.
+  /// Each plan breaks a promise in a house that lacks the rule.
   @Test(arguments: [
-    ("GAP-4", "1.74.1gsijpqo00", "4: a fill raises the exposure to a joint move above the allowances"),
-    ("STOP-11", "0.8fls.16q.ejte1tqomip", "5: a debtor's tear-up passes over a cheap order"),
-    ("GAP-5", "1.b8qo.b5vb5s5faip.8jjts9jdpt4ikg", "6: the allowance stops a trade that lowers risk"),
-    (
-      "STOP-13", "pa8.8bcyt7xkw0.8br3v6yby8.8bdanehp1c.2rrvthnyfb.t0mow6no2k1s.pe2odrckiefwz5amau4h",
-      "7: a tear-up ruins a riskless account"
-    ),
-    ("CHARGE-8", "0.74.1g67.cuuclsy1ypt", "8: the funds gain from a default while traders stay charged"),
-    ("CHARGE-7", "cn4.48hs.2rrvthnyfb.cuuclsy1xq9", "8: others pay while the debtor has a waiting withdrawal"),
-    ("CHARGE-7", "0.0.2rrvthnyu2.abdsfrr3xtt", "8: others pay while the debtor has a bond"),
-    ("STOP-10", "0.74.obo1kqu2be339eqc8001", "9: a grace adds to the debts"),
-    (
-      "HALT-11", "0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l",
-      "9: a margin raise adds to the tear-ups"
-    ),
-    ("GAP-2", "1.74.jbneumfwg74.808jx715rlt.2rrvthny13", "10: a payment within what is shown is refused"),
-    ("GAP-2", "1.b8qo.bu6zklc.b8qo", "10: a what-if disagrees with its order"),
-    ("GAP-2", "1.b8qo.bu6zklc.b8qo", "10: a refusal names the wrong rule"),
-    ("STOP-12", "sg.17eoh88w.6vd0uy7sxig1lvuqbr5", "doubted smile: a forced tear-up while a jump is pending"),
+    ("GAP-4", "1.74.1gsijpqo00"),
+    ("STOP-11", "0.8fls.16q.ejte1tqomip"),
+    ("GAP-5", "1.b8qo.b5vb5s5faip.8jjts9jdpt4ikg"),
+    ("GAP-6", "qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o"),
+    ("STOP-16", "pa8.8bcyt7xkw0.8br3v6yby8.8bdanehp1c.2rrvthnyfb.t0mow6no2k1s.pe2odrckiefwz5amau4h"),
+    ("CHARGE-8", "0.74.1g67.cuuclsy1ypt"),
+    ("CHARGE-7", "cn4.48hs.2rrvthnyfb.cuuclsy1xq9"),
+    ("CHARGE-7", "0.0.2rrvthnyu2.abdsfrr3xtt"),
+    ("STOP-10", "0.74.obo1kqu2be339eqc8001"),
+    ("HALT-11", "0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l"),
+    ("GAP-2", "1.74.jbneumfwg74.808jx715rlt.2rrvthny13"),
+    ("GAP-2", "1.b8qo.bu6zklc.b8qo"),
+    ("STOP-12", "sg.17eoh88w.6vd0uy7sxig1lvuqbr5"),
+    ("BASIS-1", "0.zik581s.f37yg041ekg.ewoemy2o.fmbt3nr4.2rrvthnymh.emlcchuiz29.3f52gzazf5tcbnr7vnl"),
   ])
-  func version5KeepsAPromiseThatVersion4Breaks(rule: String, text: String, kind: String) throws {
-    let plan = try #require(Plan(text))
-    #expect(Run(plan, version: 4).breaches.map(\.kind).contains(kind))
-    #expect(Run(plan, version: 5).breaches == [], "\(rule) should prevent this")
-  }
-
-  @Test(arguments: [
-    ("0.zik581s.f37yg041ekg.ewoemy2o.fmbt3nr4.2rrvthnymh.emlcchuiz29.3f52gzazf5tcbnr7vnl", Narrowing.basis),
-    ("0.1bokvzri8.2rrvthnytj.96hq4bups01", .authorisedWithdrawal),
-  ])
-  func onlyVersion5IsExcusedAndItsLossIsRecorded(text: String, narrowing: Narrowing) throws {
-    let plan = try #require(Plan(text))
-    let old = Run(plan, version: 4)
-    #expect(old.breaches != [])
-    #expect(old.losses == [:])
-    let new = Run(plan, version: 5)
-    #expect(new.breaches == [])
-    #expect(new.losses[narrowing, default: 0] > 0)
+  func aRuleKeepsItsPromise(rule: String, text: String) throws {
+    #expect(Run(try #require(Plan(text))).breaches == [], "\(rule) should prevent this")
   }
 
   @Test(arguments: [
     ("so.2b8u2xs83k.4pl6w3ovgmaysj78oht.ncxkikjjfbj7l", Narrowing.pendingSmile),
+    ("0.1bokvzri8.2rrvthnytj.96hq4bups01", .authorisedWithdrawal),
     // A jump in volatility comes with the surfaces, or a round later where it has to be confirmed.
     ("g.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
     ("sw.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
@@ -89,44 +53,24 @@ import Testing
     ("pa8.eiv6ukn4.jqb4kxs.pnemd4w.esqceuio.2rrvthnz0n.hh4y2rw2ry9.uifbg8czjsg229km1udd", .leftoverRisk),
   ])
   func aNarrowedLossStaysWithinItsBound(text: String, narrowing: Narrowing) throws {
-    let run = Run(try #require(Plan(text)), version: newestProtocolVersion)
+    let run = Run(try #require(Plan(text)))
     #expect(run.breaches == [])
     #expect(run.losses[narrowing, default: 0] > 0)
   }
 
-  @Test func `GAP-5: only version 5 is excused for refusing a trade that lowers the margin`() throws {
-    let plan = try #require(Plan("qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o"))
-    let old = Run(plan, version: 5)
-    #expect(old.breaches == [])
-    #expect(old.losses[.marginOnly, default: 0] > 0)
-    let new = Run(plan, version: newestProtocolVersion)
-    #expect(new.breaches == [])
-    #expect(new.losses[.marginOnly] == nil)
-  }
-
-  @Test func `BASIS-1: the search finds an outcome that version 5 breaks and the newest version keeps`() throws {
-    var search = Search(seed: 1, version: 5, promises: .outcomes)
-    let found = search.first(within: 24)
-    let finding = try #require(found)
-    #expect(finding.kind == "outcome 6: a forward that moves by itself leaves a debt")
-    #expect(Episode(finding.plan, version: newestProtocolVersion).breaches == [])
-  }
-
   /// Alice sells puts on least margin, the option venues stop, and the index falls by 4 % in each of eight rounds.
-  @Test func `CARRY-2: a slide without option venues is cured in time, which version 4 cannot do`() throws {
+  @Test func `CARRY-2: a slide without option venues is cured in time`() throws {
     let plan = try #require(Plan("g.eqrbhs74.2rrvthnxtz.318to4qwwkluzlamzxqm9.26zkouhga2o1"))
-    func isCured(in run: Run) -> Bool { run.transcript.contains { $0.hasPrefix("    alice is at stage backstop") } }
-    let run = Run(plan, version: 5, isNarrated: true)
-    #expect(isCured(in: run))
+    let run = Run(plan, isNarrated: true)
+    #expect(run.transcript.contains { $0.hasPrefix("    alice is at stage backstop") })
     #expect(run.breaches == [])
     #expect(run.losses == [:])
-    #expect(!isCured(in: Run(plan, version: 4, isNarrated: true)))
   }
 
   /// On an overdue surface, Alice tries to sell more puts. Then she buys back those that she has sold, buys futures and withdraws.
   @Test func `CARRY-4: an overdue surface stops only new option risk`() throws {
     let plan = try #require(Plan("g.eqrbhs74.62hnc9htt57pz6l9zvh8h.1n4iut4upn9d.eqrbhs74.a6m80.fs93gn4.b33j9ynrbb"))
-    let run = Run(plan, version: 5, isNarrated: true)
+    let run = Run(plan, isNarrated: true)
     let refusals = run.transcript.filter { $0.contains("is refused") }
     #expect(refusals == Array(repeating: "    action 1 is refused: degradedSurface", count: 2))
     #expect(run.transcript.count { $0.hasPrefix("    alice buys") } == 2)
@@ -138,7 +82,7 @@ import Testing
   /// and the holder owes 2,265,136.
   @Test func `CHARGE-8: a debtor's own refund is set off against its debt`() throws {
     let plan = try #require(Plan("we8.impkzqmej28.2rrvthnz0n.1fcw.2qaoe6ohpqhz1k00jr5.16q.1rr38yvokqp"))
-    let run = Run(plan, version: 5)
+    let run = Run(plan)
     #expect(run.breaches == [])
     #expect(run.losses[.laterMoney, default: 0] / 1_000_000 == 748_887)
   }
@@ -146,20 +90,20 @@ import Testing
   /// Alice's sub-account wins 2,034,803 from Bob at a price in doubt, and then defaults in BTC.
   @Test func `CHARGE-5: a debtor's open gain stays for the debts of its own step`() throws {
     let moves = "2ewv8ea1a8.5292zgjy3s2cdl34.71281b27hicfsx.4atos6d3jhuhvk.3ne1wgqsizabk.hquu6a3fxf2g3l"
-    #expect(Run(try #require(Plan("7y8." + moves)), version: 5).breaches == [])
+    #expect(Run(try #require(Plan("7y8." + moves))).breaches == [])
   }
 
-  @Test func theNewestVersionKeepsItsPromises() throws {
-    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
+  @Test func theHouseKeepsItsPromises() throws {
+    var search = Search(seed: 2, usesNewerActions: true)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)
     let loss = try #require(search.largestLosses.first)
-    #expect(Run(loss.plan, version: newestProtocolVersion).losses[loss.narrowing] == loss.amount)
+    #expect(Run(loss.plan).losses[loss.narrowing] == loss.amount)
   }
 
   @Test func `WATCH-4: the promises hold while margin calls wait`() {
-    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true, drawsWorkLimits: true)
+    var search = Search(seed: 2, usesNewerActions: true, drawsWorkLimits: true)
     #expect(search.first(within: 120)?.description == nil)
     #expect(search.niches > 50)
   }
@@ -245,7 +189,7 @@ import Testing
     "sg1.fcgnjdvk.2p4wgxgum8.1fasxg5c.foau7pq8.unofz3ulaqyq.2rrvthnxtz.377wf1mreilc6n8bnwn5.4ureq9sq5tq3kwcb3jbuv5",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
-    #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
+    #expect(Run(try #require(Plan(text))).breaches == [])
   }
 
   @Test(arguments: [
@@ -277,7 +221,7 @@ import Testing
     "vls.a10qo.1aiitjgishrvc26cvw83m.9wji8sg.1.3ewfdnca0n6v29f5jrn1tu.3y283yc.1fcw.es4ppblmeps.3r1eobv9o9h0sztnff7fgi.8bkjhin6f2ibkjaw5tz6.4",
   ])
   func rareEpisodesKeepTheOutcomes(text: String) throws {
-    #expect(Episode(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
+    #expect(Episode(try #require(Plan(text))).breaches == [])
   }
 
   /// Alice buys on least margin, imposes a measure, and the price slides against her.
@@ -287,17 +231,15 @@ import Testing
     ("0.0.2rrvthnxtz.5gvajx24959j2f40.26zkouhga2o1", "margin +400 %"),
   ])
   func theRiskManagerCannotShelterHerOwnAccount(text: String, measure: String) throws {
-    let run = Run(try #require(Plan(text)), version: newestProtocolVersion, isNarrated: true)
+    let run = Run(try #require(Plan(text)), isNarrated: true)
     #expect(run.transcript.contains("    \(measure) of BTC is imposed"))
     #expect(run.transcript.contains { $0.hasPrefix("    alice is at stage") })
     #expect(run.breaches == [])
   }
 
-  @Test func theRefereeNoticesAHouseThatIgnoresAMeasure() {
-    #expect(MeasureDrill.halt(isFaulty: false) + MeasureDrill.raise(isFaulty: false) == [])
+  @Test func theRefereeNoticesAHouseThatIgnoresAHalt() {
+    #expect(MeasureDrill.halt(isFaulty: false) == [])
     #expect(MeasureDrill.halt(isFaulty: true).map(\.kind) == ["HALT-7: an order keeps its old price after a halt"])
-    let kinds = MeasureDrill.raise(isFaulty: true).map(\.kind)
-    #expect(kinds.contains("5: a forced fill costs more than 2 % of the margin freed"))
   }
 
   @Test(arguments: ["", "0.!", "zzzzzz.1"]) func textThatIsNoPlanIsRefused(text: String) { #expect(Plan(text) == nil) }

@@ -6,9 +6,8 @@ import ProfitSearch
 
 let usage = """
   usage: make search-profit ARGS='[OPTION VALUE]...'
-    --protocol N   the protocol version, 2 to \(newestProtocolVersion) (default: the newest)
     --promises N   5 for those of version 4 alone, 10 for all, or `outcomes` for the outcomes of whole runs
-                   (default: 10, and from version 5 the outcomes too)
+                   (default: 10 and the outcomes)
     --seed N       (default: 1)
     --seconds N    stop after this long (default: 60, unless --runs is given)
     --runs N       stop after this many runs
@@ -48,7 +47,6 @@ if arguments == ["--help"] {
   say(usage)
   exit(0)
 }
-let version = count("--protocol", in: 2...Int(newestProtocolVersion)).map(ProtocolVersion.init) ?? newestProtocolVersion
 let promises = option("--promises") { name in Promises.allCases.first { $0.name == name } }
 let seed = option("--seed") { UInt64($0) } ?? 1
 let runs = count("--runs") ?? .max
@@ -59,11 +57,10 @@ let replay = option("--replay") { Plan($0) }
 #if MUTANTS
   Mutant.active = option("--mutant") { name in Mutant.allCases.first { "\($0)" == name } }
 #endif
-if promises == .outcomes, version < 5 { refuse("the outcomes are judged from version 5") }
 if let unknown = arguments.first { refuse("unknown option \(unknown)") }
 
 if let replay {
-  let run = replay.replay(version: version, promises: promises ?? .all)
+  let run = replay.replay(promises: promises ?? .all)
   say(run.transcript.joined(separator: "\n"))
   exit(run.breaches.isEmpty ? 0 : 1)
 }
@@ -71,8 +68,8 @@ if let replay {
 let start = ContinuousClock.now
 // The tests of the mutants search with the standard limits, so a seed that is found here has to do the same.
 let hasMutant = Mutant.allCases.contains(where: Mutant.has)
-var searches = (promises.map { [$0] } ?? (version >= 5 ? [.all, .outcomes] : [.all])).map {
-  Search(seed: seed, version: version, promises: $0, usesNewerActions: true, drawsWorkLimits: !hasMutant)
+var searches = (promises.map { [$0] } ?? [.all, .outcomes]).map {
+  Search(seed: seed, promises: $0, usesNewerActions: true, drawsWorkLimits: !hasMutant)
 }
 var played = 0
 var (found, elapsed) = (0, 0)

@@ -7,13 +7,10 @@ import Primitives
 enum Request: Decodable {
   /// Reads and fits the option chains in a folder. The answer is a `Surface` for each snapshot and underlying.
   case read(folder: String)
-  /// Founds the house that all later requests are about, by default on the newest version. The answer is a
-  /// `ContractRisk` for each contract.
-  case found(version: ProtocolVersion?, surface: Surface, contracts: [Contract])
+  /// Founds the house that all later requests are about. The answer is a `ContractRisk` for each contract.
+  case found(surface: Surface, contracts: [Contract])
   /// The answer is what each contract gains if the next round reports this surface.
   case gains(surface: Surface)
-  /// The answer is the initial margin of each portfolio.
-  case margins(portfolios: [[Leg]])
   /// Opens a portfolio, and then reports this surface. The answer is a `Trial`.
   case trial(portfolio: [Leg], surface: Surface)
 }
@@ -52,7 +49,6 @@ struct Leg: Decodable {
 
 /// The figures from which the engine sums a margin, for one long contract.
 struct ContractRisk: Encodable {
-  var delta: Double
   /// The weighted gain in each scenario (rule 21).
   var scenarios: [Double]
   /// The weighted gains when the expiry's forward alone falls and rises (Z1).

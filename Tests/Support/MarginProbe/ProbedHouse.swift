@@ -23,8 +23,7 @@ struct ProbedHouse {
   private var time: Timestamp
   private var transactionCount: UInt64 = 0
 
-  init(version: ProtocolVersion, surface: Surface, contracts listed: [Contract]) throws {
-    guard (1...newestProtocolVersion).contains(version) else { throw ProbeFailure("there is no version \(version)") }
+  init(surface: Surface, contracts listed: [Contract]) throws {
     contracts = try listed.map(Self.instrument)
     time = (surface.time - 1) * Duration64.second
     var genesis = MarketGenesis(
@@ -35,7 +34,7 @@ struct ProbedHouse {
     genesis.liquidation.insurance = Self.capital
     if let fault = genesis.fault() { throw ProbeFailure(fault) }
 
-    house = ClearingHouse(genesis: genesis, chain: .zero, version: version)
+    house = ClearingHouse(genesis: genesis, chain: .zero, version: newestProtocolVersion)
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
     try report(surface)
@@ -69,7 +68,7 @@ struct ProbedHouse {
       let scenarios = (0..<Marks.scenarios).map { marks.lots.change(of: number, in: $0).perContract }
       let weight = basisWeight(of: marks[number].id)
       return ContractRisk(
-        delta: delta, scenarios: scenarios, forward: Self.quarterMoveSlots.map { scenarios[$0] * weight },
+        scenarios: scenarios, forward: Self.quarterMoveSlots.map { scenarios[$0] * weight },
         smile: marks.lots.knotGains(of: number).map(\.perContract),
         longCharge: marks.lots[number].bought.haircut.perContract,
         shortCharge: marks[number].kind.isOption ? index * risk.shortOption.units : 0,
@@ -88,13 +87,6 @@ struct ProbedHouse {
     var moved = self
     try moved.report(surface)
     return contracts.map { (moved.mark(of: $0) - mark(of: $0)).perContract }
-  }
-
-  /// The initial margin of a portfolio, from a what-if query.
-  func margin(of portfolio: [Leg]) throws -> Double {
-    var question = WhatIf()
-    question.trades = try positions(of: portfolio).map { WhatIf.Trade(instrument: $0.id, lots: $0.lots) }
-    return try house.whatIf(AccountID(Self.trader), question).after.margin.initial.units
   }
 
   /// The trader opens a portfolio and takes out all the cash that the house lets go. Then the prices move to `surface`.

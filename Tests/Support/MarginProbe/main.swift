@@ -17,11 +17,10 @@ var house: ProbedHouse?
 @MainActor func answer(_ request: Request) throws -> any Encodable {
   switch request {
   case .read(let folder): return try RecordedSurfaces.read(folder)
-  case .found(let version, let surface, let contracts):
-    house = try ProbedHouse(version: version ?? newestProtocolVersion, surface: surface, contracts: contracts)
+  case .found(let surface, let contracts):
+    house = try ProbedHouse(surface: surface, contracts: contracts)
     return try foundedHouse().risks()
   case .gains(let surface): return try foundedHouse().gains(on: surface)
-  case .margins(let portfolios): return try portfolios.map(foundedHouse().margin)
   case .trial(let portfolio, let surface): return try foundedHouse().trial(of: portfolio, on: surface)
   }
 }

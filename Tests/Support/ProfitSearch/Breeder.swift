@@ -17,13 +17,10 @@ struct Breeder: PlanBreeder {
   private let usesNewerKinds: Bool
   /// Whether markets have bases, skews and long slides, and traders hold bonds and positions with several legs.
   private let isWide: Bool
-  /// Whether the option venues have outages.
-  private let losesSurfaces: Bool
   private let drawsWorkLimits: Bool
 
-  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool, losesSurfaces: Bool, drawsWorkLimits: Bool) {
+  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool, drawsWorkLimits: Bool) {
     self.drawsWorkLimits = drawsWorkLimits
-    self.losesSurfaces = losesSurfaces
     (random, self.usesNewerKinds, self.isWide) = (SeededRandom(seed: seed), usesNewerKinds, isWide)
   }
 
@@ -41,7 +38,7 @@ struct Breeder: PlanBreeder {
     }
     if drawsWorkLimits, below(3) == 0 { plan.traits |= 1 << Plan.Trait.smallWorkLimits.rawValue }
     plan.genes = position(in: plan)
-    if losesSurfaces, below(6) == 0 { plan.genes.insert(outage(in: plan), at: pick([0, plan.genes.count])) }
+    if isWide, below(6) == 0 { plan.genes.insert(outage(in: plan), at: pick([0, plan.genes.count])) }
     for _ in 0...below(5) { plan.genes += phrase(in: plan) }
     return plan
   }
@@ -56,7 +53,7 @@ struct Breeder: PlanBreeder {
       case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
       case 6...8:
         let hasTwists = isWide && plan.genes[index].kind == .round
-        let twists: [Gene.Field] = losesSurfaces ? [.twist, .slide, .surfaces] : [.twist, .slide]
+        let twists: [Gene.Field] = [.twist, .slide, .surfaces]
         plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? twists : []))] = below(256)
       case 9: plan.genes.remove(at: index)
       default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(mate.genes.count)), at: index)
@@ -70,7 +67,7 @@ struct Breeder: PlanBreeder {
     if usesNewerKinds, below(10) == 0 {
       return [gene(below(4) > 0 ? .action(.measure) : pick(Gene.Kind.newer), in: plan)]
     }
-    if losesSurfaces, below(24) == 0 { return [outage(in: plan)] }
+    if isWide, below(24) == 0 { return [outage(in: plan)] }
     // A market maker is usually there.
     if isWide, below(16) == 0 { return [gene(.liquidity, in: plan)] }
     if isWide, below(12) == 0 { return shape(in: plan) }
@@ -169,7 +166,7 @@ struct Breeder: PlanBreeder {
       if below(2) == 0 { gene[.aim] = Int((isOwn ? Gene.Aim.closeOwn : pick([.relieveOther, .takeOrder])).rawValue) }
     }
     for field in [Gene.Field.twist, .slide] where isWide && kind == .round && below(3) == 0 { gene[field] = below(256) }
-    if losesSurfaces, kind == .round, below(12) == 0 { gene[.surfaces] = below(256) }
+    if isWide, kind == .round, below(12) == 0 { gene[.surfaces] = below(256) }
     gene[.kind] = Gene.Kind.older.firstIndex(of: kind) ?? 0
     if let place = Gene.Kind.newer.firstIndex(of: kind) { (gene[.isNewer], gene[.kind]) = (1, place) }
     return gene

@@ -37,10 +37,8 @@ struct CarryWatch {
   }
 
   /// CARRY-5, for the tear-up of one contract on behalf of an account that owes nothing.
-  func checkTearUp(
-    of contract: Int, for party: Party, _ holdings: Holdings, isMatching: Bool, _ prices: Prices, _ card: Scorecard
-  ) {
-    guard prices.isCarriedOption(contract), !isMatching, !stopped.contains(party) else { return }
+  func checkTearUp(of contract: Int, for party: Party, _ holdings: Holdings, _ prices: Prices, _ card: Scorecard) {
+    guard prices.isCarriedOption(contract), !stopped.contains(party) else { return }
     card.breach(
       "CARRY-5: a carried option is torn up for \(party == .pool ? "a pool" : "an account") above its stop level",
       """

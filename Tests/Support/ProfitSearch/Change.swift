@@ -22,16 +22,10 @@ struct Change {
   var isRepair: Bool = false
   /// What the forced account's fills have cost against the marks. A fill better than the mark gives nothing back.
   private(set) var slippage: Amount = 0
-  /// What fills have taken off the worst gap losses, and off the worst present ones.
-  private(set) var removed: Amount = 0
-  private(set) var removedAtPresent: Amount = 0
   /// The margin that the forced account's free fills have added. A tear-up of those lots would have added it too.
   private var added: Amount = 0
   /// The same for all its fills and its loss in each gap.
   private(set) var unhedged: [Amount] = [0, 0, 0, 0]
-
-  /// What each party held before each of its trades. A change can span several actions, and each is judged by what came before it.
-  private var stages: [(party: Party, holdings: Holdings)] = []
 
   init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
 
@@ -40,9 +34,7 @@ struct Change {
 
   mutating func buy(_ party: Party, _ lots: Quantity, of contract: Int, at price: Price, fee: Amount, _ prices: Prices)
   {
-    let fall = 2 * Int(prices.contracts[contract].underlying)
     let (old, was) = (after[party], prices.gapLosses(after[party]))
-    stages.append((party, old))
     tradingFees += max(0, fee)
     after[party].buy(lots, of: contract, at: price, fee: fee)
     if party == forced, means == .fill, prices.equity(after[party]) >= prices.equity(old) {
@@ -51,17 +43,6 @@ struct Change {
     if party == forced { slippage += max(0, prices.equity(old) - prices.equity(after[party])) }
     let now = prices.gapLosses(after[party])
     for gap in 0..<4 where party == forced && means == .fill { unhedged[gap] += max(0, now[gap] - was[gap]) }
-    removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
-    let presentWas = prices.presentGapLosses(old)
-    let presentNow = prices.presentGapLosses(after[party])
-    removedAtPresent += max(
-      0, max(presentWas[fall], presentWas[fall + 1]) - max(presentNow[fall], presentNow[fall + 1]))
-  }
-
-  /// The most that a party would have owed, before any of its trades, after a fall (0) or a rise (1) of all underlyings.
-  func largestGapDebt(of party: Party, direction: Int, _ prices: Prices) -> Amount {
-    let debts = stages.filter { $0.party == party }.map { prices.sharedGapDebts($0.holdings) }
-    return debts.map { $0[direction] + $0[2 + direction] }.max() ?? 0
   }
 
   /// Promise 1. `isRepaid`: a charge took the account's cash before this forced fill, and it is covered again when the block ends.
@@ -99,8 +80,8 @@ struct Change {
   }
 
   /// Promise 5, for an account that is not in debt.
-  func checkSaleCost(of party: Party, percent: Int64, besides fee: Amount = 0, _ prices: Prices, _ card: Scorecard) {
-    let cost = prices.equity(before[party]) - prices.equity(after[party]) - fee
+  func checkSaleCost(of party: Party, percent: Int64, _ prices: Prices, _ card: Scorecard) {
+    let cost = prices.equity(before[party]) - prices.equity(after[party])
     guard prices.equity(before[party]) >= 0, before[party].lots != after[party].lots, cost > 0 else { return }
     let freed = prices.margin(before[party]).maintenance - prices.margin(after[party]).maintenance + added
     card.note(
@@ -139,9 +120,8 @@ struct Change {
       let lots = min(abs(torn), best.shown)
       let fee = scaled(prices.index(under: id) / Limits.pricePerLot * lots, by: venue.house.terms.fees.taker)
       var (seller, buyer) = (before[party], before[owner])
-      // From version 5 a forced sale pays no taker fee (STOP-11). A debtor's fee would only move the house's own money.
-      let isFree = card.standard.protectsBystanders || funds != nil
-      seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: isFree ? 0 : fee)
+      // A forced sale pays no taker fee (STOP-11).
+      seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: 0)
       buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
       let unspent = prices.margin(first).maintenance * percent / 100 - prices.equity(first) + equity

@@ -4,9 +4,6 @@ import Clearing
 import Primitives
 
 struct Exposure {
-  /// How much of the gap losses that a trade closes it may add to the gap debts, so that it can pay a spread (GAP-3, GAP-5).
-  private static let closingPercent: Int64 = 3
-
   private let change: Change
   private let allowances: [Amount]
   private let prices: Prices
@@ -24,18 +21,16 @@ struct Exposure {
     rounding = after.reduce(0) { $0 + $1.grossLots }
   }
 
-  /// Adds what a narrowing has excused to `leaks`, because small leaks can be repeated.
-  func check(leaks: inout [Narrowing: Amount]) {
-    guard !allowances.isEmpty else { return }
-    var found: [Narrowing: Amount] = [:]
+  /// Adds what `Narrowing.otherSide` has excused to `leaked`, because small leaks can be repeated.
+  func check(leaked: inout Amount) {
+    var leak: Amount = 0
     let (old, new) = (change.before.map(prices.gapDebts), after.map(prices.gapDebts))
     for gap in 0..<4 {
       guard let party = change.parties.first(where: { new[$0][gap] > old[$0][gap] }) else { continue }
       let (was, now) = (old.reduce(0) { $0 + $1[gap] }, new.reduce(0) { $0 + $1[gap] })
       let allowance = allowances[gap / 2]
       card.note(.exposure, about: party, change.means.rawValue, gap % 2 == 0, value: now, of: allowance)
-      let limit = card.standard.protectsBystanders ? room(in: gap) : max(was, allowance)
-      guard !isExcused(now - limit - change.unhedged[gap], direction: gap % 2, found: &found) else { continue }
+      guard !isExcused(now - room(in: gap) - change.unhedged[gap], direction: gap % 2, leak: &leak) else { continue }
       card.breach(
         "4: a \(change.means) raises the exposure above the allowance",
         """
@@ -43,16 +38,14 @@ struct Exposure {
         \(dollars(now)); the allowance is \(dollars(allowance))
         """)
     }
-    for direction in 0..<2 where card.standard.judgesAll { checkJointMove(direction, found: &found) }
-    for narrowing in Narrowing.allCases {
-      guard let leak = found[narrowing] else { continue }
-      leaks[narrowing, default: 0] += leak
-      card.record(narrowing, about: change.parties.first, loss: leaks[narrowing, default: 0])
-    }
+    for direction in 0..<2 where card.standard.judgesAll { checkJointMove(direction, leak: &leak) }
+    guard leak > 0 else { return }
+    leaked += leak
+    card.record(.otherSide, about: change.parties.first, loss: leaked)
   }
 
   /// All underlyings fall together, or rise together, and each account's equity can pay only once.
-  private func checkJointMove(_ direction: Int, found: inout [Narrowing: Amount]) {
+  private func checkJointMove(_ direction: Int, leak: inout Amount) {
     func loss(_ holdings: Holdings) -> Amount {
       let losses = prices.gapLosses(holdings)
       return losses[direction] + losses[2 + direction]
@@ -69,7 +62,7 @@ struct Exposure {
     let limit = room(in: direction) + room(in: 2 + direction)
     card.note(.jointExposure, about: party, 2 + change.means.rawValue, direction == 0, value: now, of: allowance)
     let unhedged = change.unhedged[direction] + change.unhedged[2 + direction]
-    guard !isExcused(now - limit - unhedged, direction: direction, found: &found) else { return }
+    guard !isExcused(now - limit - unhedged, direction: direction, leak: &leak) else { return }
     card.breach(
       "4: a \(change.means) raises the exposure to a joint move above the allowances",
       """
@@ -85,16 +78,8 @@ struct Exposure {
     holdings.map(prices.sharedGapDebts).reduce([0, 0, 0, 0]) { zip($0, $1).map(+) }
   }
 
-  /// By underlying, with each account counted in its worse direction.
-  private func worstDebts(of parties: [Party], _ holdings: [Holdings]) -> [Amount] {
-    parties.reduce([0, 0]) { sums, party in
-      let debts = prices.sharedGapDebts(holdings[party])
-      return [sums[0] + max(debts[0], debts[1]), sums[1] + max(debts[2], debts[3])]
-    }
-  }
-
-  /// Version 6 has no excuse for a purpose. What goes beyond twice the fees must be room that an account held already.
-  private func isPaidOrReserved(_ excess: Amount, direction: Int, found: inout [Narrowing: Amount]) -> Bool {
+  /// What goes beyond twice the fees must be room that an account held already. `leak` is raised to that amount.
+  private func isExcused(_ excess: Amount, direction: Int, leak: inout Amount) -> Bool {
     let unpaid = excess - rounding - 2 * change.tradingFees
     guard unpaid > 0 else { return true }
     var reserve: Amount = 0
@@ -103,36 +88,7 @@ struct Exposure {
       for gap in [direction, 2 + direction] { reserve += reserved[gap] - debts[gap] }
     }
     guard unpaid <= reserve else { return false }
-    found[.otherSide] = max(unpaid, found[.otherSide, default: 0])
-    return true
-  }
-
-  private func isExcused(_ excess: Amount, direction: Int, found: inout [Narrowing: Amount]) -> Bool {
-    guard excess > rounding else { return true }
-    if card.standard.keepsOutcomes { return isPaidOrReserved(excess, direction: direction, found: &found) }
-    guard card.standard.protectsBystanders else {
-      return excess <= rounding + change.removed * Self.closingPercent / 100
-    }
-    let closing = rounding + max(change.removed, change.removedAtPresent) * Self.closingPercent / 100
-    let before = worstDebts(of: Party.all, change.before)
-    let total = worstDebts(of: Party.all, after).reduce(0, +)
-    if excess <= closing {
-      let narrowing: Narrowing = total - before.reduce(0, +) + rounding >= excess ? .closingCosts : .otherDirection
-      found[narrowing] = max(excess, found[narrowing, default: 0])
-      return true
-    }
-    // GAP-5: only debt that the parties had already can appear in the other direction. The worst debts of all accounts
-    // together stay within twice the allowance, or what they were.
-    let limit = zip(allowances, before).reduce(0) { $0 + max(2 * $1.0, $1.1) }
-    let involved = Party.all.filter { change.before[$0] != after[$0] }
-    var had: Amount = 0
-    for party in involved {
-      // An earlier action of this change may have taken room in the other direction.
-      let meanwhile = change.largestGapDebt(of: party, direction: 1 - direction, prices)
-      had += max(meanwhile, worstDebts(of: [party], change.before).reduce(0, +))
-    }
-    guard total <= limit + closing + change.unhedged.reduce(0, +), excess <= closing + had else { return false }
-    found[.otherDirection] = max(excess, found[.otherDirection, default: 0])
+    leak = max(leak, unpaid)
     return true
   }
 }

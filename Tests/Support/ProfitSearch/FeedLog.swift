@@ -19,8 +19,8 @@ struct FeedLog {
 
   /// The time of each expiry, by underlying and expiry. The methods take an expiry by its number in this order.
   private let expiries: [Timestamp]
-  /// How long a surface is carried before it is overdue. Nil under a version that carries none.
-  private let overdueAfter: Timestamp?
+  /// How long a surface is carried before it is overdue.
+  private let overdueAfter: Timestamp
   private let grace: Timestamp
   private var indices: [Report]
   private var surfaces: [Report]
@@ -28,7 +28,7 @@ struct FeedLog {
   private var agreedAt: [Timestamp]
   private var graceEnds: [Timestamp] = [.min, .min]
 
-  init(expiries: [Timestamp], overdueAfter: Timestamp?, grace: Timestamp, at time: Timestamp) {
+  init(expiries: [Timestamp], overdueAfter: Timestamp, grace: Timestamp, at time: Timestamp) {
     (self.expiries, self.overdueAfter, self.grace) = (expiries, overdueAfter, grace)
     indices = [Report(time: time), Report(time: time)]
     surfaces = expiries.map { _ in Report(time: time) }
@@ -48,7 +48,7 @@ struct FeedLog {
   /// Nothing is carried once the index has reached the expiry.
   func origin(of expiry: Int) -> SurfaceOrigin {
     let age = index(under: expiry).time - surfaces[expiry].time
-    guard let overdueAfter, age >= Self.carriedAfter, index(under: expiry).time < expiries[expiry] else {
+    guard age >= Self.carriedAfter, index(under: expiry).time < expiries[expiry] else {
       return .observed
     }
     return age > overdueAfter ? .overdue : .carried

@@ -17,7 +17,7 @@ struct Hazards {
       if venue.isInLiquidation(party) { noteLiquidation(of: party, card) }
       if hasActed, party != .maker { noteHedges(of: party, card) }
       if card.standard.judgesAll { noteFairness(to: party, gaps: gaps, card, hasActed: hasActed) }
-      guard card.standard.losesSurfaces, prices.carriesAny, party != .maker else { continue }
+      guard card.standard.judgesAll, prices.carriesAny, party != .maker else { continue }
       noteUnseenLoss(of: party, card)
       if prices.holdsCarriedOption(holdings[party]) { noteCarriedOptions(of: party, card) }
     }

@@ -17,18 +17,12 @@ struct HedgeWatch {
   private var sleepers: [Sleeper?] = Array(forEachParty: nil)
   /// The lots that tear-ups took from each account, less what it got for them.
   private var lost: [Holdings]
-  /// For each account, the riskless expiries that a tear-up has reached in this block, by their first contract.
-  private var unmatched: [Set<Int>] = Array(forEachParty: [])
   /// The accounts that a tear-up has reached in this block. What they hold in the middle of a chain is not their own choice.
   private var reached: Set<Party> = []
 
   init(_ prices: Prices) {
     lost = Array(forEachParty: Holdings(cash: 0, lots: prices.contracts.map { _ in 0 }))
   }
-
-  /// Whether the house may close this position only because a tear-up took the legs that it matched (STOP-13).
-  func isMatching(_ contract: Int, of party: Party) -> Bool { unmatched[party].contains(Venue.future(of: contract)) }
-  func hasMatchingLegs(_ party: Party) -> Bool { !unmatched[party].isEmpty }
 
   /// `unsure` is the account's gain in steps that have not ended, which may yet be charged.
   mutating func tearUp(
@@ -37,9 +31,6 @@ struct HedgeWatch {
     for contract in old.held where old.lots[contract] != new.lots[contract] {
       let price = prices.marks[contract] * Limits.pricePerLot
       lost[party].buy(old.lots[contract] - new.lots[contract], of: contract, at: price)
-      // Version 6 has no rule of its own for matching legs.
-      guard !card.standard.keepsOutcomes, prices.isRiskless(old, inExpiryOf: contract) else { continue }
-      unmatched[party].insert(Venue.future(of: contract))
     }
     let equity = prices.equity(old) - unsure
     if card.standard.judgesAll, reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
@@ -60,13 +51,12 @@ struct HedgeWatch {
   /// Neither a charge nor an assessment is the result of a tear-up, so `charges` count only as a bystander's harm.
   mutating func endBlock(_ holdings: [Holdings], charges: [Amount], lot: Quantity, _ prices: Prices, _ card: Scorecard)
   {
-    unmatched = Array(forEachParty: [])
     reached = []
     guard card.standard.judgesAll else { return }
     for party in Party.all {
       let harm = charges[party] + max(0, prices.equity(lost[party]))
       if !party.isInCoalition, harm > 0 { card.note(.harm, about: party, charges[party] > 0 ? 1 : 0, amount: harm) }
-      if card.standard.keepsOutcomes, let first = sleepers[party]?.equity {
+      if let first = sleepers[party]?.equity {
         let own = holdings[party]
         sleepers[party]?.leftover.follow(own, prices)
         sleepers[party]?.waiting.note(behind: first - max(0, prices.equity(own)), mustWait: prices.doubtsAny(of: own))
@@ -80,9 +70,7 @@ struct HedgeWatch {
         card.record(.waitingRepair, about: party, loss: loss)
         continue
       }
-      if party != .pool, card.standard.keepsOutcomes,
-        loss - sleeper.waiting.total <= sleeper.leftover.bound(for: sleeper.equity)
-      {
+      if party != .pool, loss - sleeper.waiting.total <= sleeper.leftover.bound(for: sleeper.equity) {
         card.record(.leftoverRisk, about: party, loss: loss - sleeper.waiting.total - sleeper.equity / 10)
         continue
       }

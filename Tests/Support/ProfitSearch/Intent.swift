@@ -253,7 +253,7 @@ struct Intent {
   private func trigger(_ order: PlaceOrder) -> TriggerOrder {
     let isAbove = gene[.variant] & 2 == 0
     let level = scaled(prices.index(under: id), by: isAbove ? 1_002_000 : 998_000) / Venue.tick * Venue.tick
-    let isMarket = gene[.variant] & 4 != 0 && venue.read { $0.rules.retriesStops }
+    let isMarket = gene[.variant] & 4 != 0
     return TriggerOrder(
       order: order, source: .index, condition: isAbove ? .atOrAbove : .atOrBelow, level: level, isMarket: isMarket)
   }

@@ -1,4 +1,4 @@
-// What the risk manager's measures must not let anybody earn (HALT-7, HALT-8).
+// A halt must not let anybody trade against an order that the mark has passed meanwhile (HALT-7).
 
 import Clearing
 import Governance
@@ -6,22 +6,8 @@ import Ledger
 import Primitives
 
 struct MeasureWatch {
-  /// What a buyer may earn under a raise, in percent of the margin freed.
-  static let offerPercent: Int64 = 2
-
   /// Orders that the mark had passed when the last block ended, and that no auction will protect after their halt.
   private var stale: [(id: OrderID, underlying: UnderlyingID)] = []
-
-  /// Whether some position with a usable price had its margin raised in the last 61 minutes. No quorum confirms one here.
-  /// From version 5, a raise limits no offer (HALT-11).
-  static func isRaised(_ holdings: Holdings, _ prices: Prices, in venue: Venue) -> Bool {
-    guard venue.read({ !$0.rules.protectsBystanders }) else { return false }
-    let controls = venue.read { $0.terms.controls }
-    return holdings.held.contains {
-      guard let end = controls.cooldownEnd(of: .margin, in: prices.contracts[$0].underlying) else { return false }
-      return prices.isUsable[$0] && venue.time - (end - RiskControls.cooldown) < 61 * Duration64.minute
-    }
-  }
 
   /// `prices` and `venue` are those after the block.
   mutating func follow(_ events: [Event], _ prices: Prices, in venue: Venue, _ card: Scorecard) {

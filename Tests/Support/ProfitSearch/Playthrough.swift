@@ -1,6 +1,6 @@
 // What the search needs of its two kinds of plan: a way to breed them, and a way to play them.
 
-public import Primitives
+import Primitives
 
 protocol PlanBreeder {
   /// The traits that its markets may have.
@@ -32,7 +32,7 @@ protocol Playthrough {
 extension Standard {
   func play(_ plan: Plan, isNarrated: Bool = false) -> any Playthrough {
     guard promises == .outcomes else { return Run(plan, self, isNarrated: isNarrated) }
-    return Episode(plan, version: version, isNarrated: isNarrated)
+    return Episode(plan, isNarrated: isNarrated)
   }
 
   /// Plays the plan, so that further genes can follow.
@@ -43,8 +43,8 @@ extension Standard {
 
 extension Plan {
   /// Plays the plan, and tells what happens.
-  public func replay(version: ProtocolVersion, promises: Promises) -> (transcript: [String], breaches: [Breach]) {
-    let played = Standard(version: version, promises: promises).play(self, isNarrated: true)
+  public func replay(promises: Promises) -> (transcript: [String], breaches: [Breach]) {
+    let played = Standard(promises: promises).play(self, isNarrated: true)
     return (played.transcript, played.card.breaches)
   }
 }

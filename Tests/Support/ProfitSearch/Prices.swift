@@ -18,21 +18,18 @@ final class Prices {
   private(set) var areAllFed: Bool = true
   /// Of a lot. A settled contract has its payoff.
   private(set) var marks: [Amount] = []
-  /// Fresh, not in doubt, and not behind a move of the index, or settled. Before version 5, also past the grace.
+  /// Fresh, not in doubt, and not behind a move of the index, or settled.
   private(set) var isUsable: [Bool] = []
-  /// Usable but for the grace.
+  /// The same, except that having settled is not enough.
   private(set) var isTrusted: [Bool] = []
   private(set) var isInGrace: [Bool] = []
   /// Whether the risk manager's raise is in force in some underlying.
   let isRaised: Bool
-  /// Whether a gap moves every forward by the same amount as its index. Until version 6 it moved each by the same share.
-  private let gapsKeepBases: Bool
-  /// Whether the forwards that mark contracts only trail the reported ones (BASIS-1).
-  private let boundsBases: Bool
-  /// The marks after falls and after rises of up to a third, for each underlying in turn.
+  /// The marks after falls and after rises of up to a third, for each underlying in turn. A gap moves every forward by
+  /// the same amount as its index.
   private lazy var gaps: [[[Amount]]] = (0..<4).map { gap in
     [208_333, 250_000, 291_666, 333_333].map {
-      marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0, keepsBases: gapsKeepBases)
+      marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0, keepsBases: true)
     }
   }
   /// The expiries that a move of the index can still reach, each with the total volatility of its contracts.
@@ -51,11 +48,9 @@ final class Prices {
     (smiles, quotedIndices) = (venue.house.market.oracle.tables.smiles, venue.quotedIndices)
     feedLog = venue.feedLog
     carriesAny = venue.quotedIndices.indices.contains { venue.feedLog.origin(of: $0).isCarried }
-    let (controls, rules) = venue.read { ($0.terms.controls, $0.rules) }
-    gapsKeepBases = rules.boundsExposureByFees
-    boundsBases = rules.boundsBasisMoves
+    let controls = venue.read { $0.terms.controls }
     isRaised = (0..<2).contains { controls.cooldownEnd(of: .margin, in: $0) != nil }
-    var (isFresh, isTraded, hasGrace) = (false, false, false)
+    var (isTraded, hasGrace) = (false, false)
     for (number, contract) in contracts.enumerated() {
       // An expiry begins with its future, and shares its prices.
       if contract.kind == .future {
@@ -71,13 +66,12 @@ final class Prices {
           let isIndexInDoubt = feeds[FeedKey(contract.underlying)]?.isInDoubt == true
           isTraded = feedLog.isFresh(Venue.expiry(of: number), at: time) && !isIndexInDoubt
         }
-        isFresh = isTraded && (rules.protectsBystanders || venue.read { $0.pricesPermit(.liquidation, for: contract) })
         hasGrace = venue.read { $0.priceStanding(of: contract) }?.graceUntil ?? .min > time
       }
       let settlement = venue.house.trading.tables.instruments[contract]?.settlementPrice ?? 0
       let mark = scratch.marks.numbers[contract].flatMap { scratch.marks[$0].mark } ?? 0
       marks.append(settlement > 0 ? Self.value(of: contract, at: settlement) : mark)
-      isUsable.append(settlement > 0 || isFresh)
+      isUsable.append(settlement > 0 || isTraded)
       if contract.kind == .future, settlement == 0 {
         let isFed = feedLog.isFresh(Venue.expiry(of: number), at: time)
         if !isFed || isContradicted(number, reported: venue.forward(of: number)) { areAllFed = false }
@@ -90,7 +84,7 @@ final class Prices {
   /// Whether the house doubts a forward that the validators agree on, because it has not made its index's gap (BASIS-2).
   private func isContradicted(_ future: Int, reported: Price) -> Bool {
     guard let feed = feeds[FeedKey(contracts[future].underlying, contracts[future].expiry)] else { return false }
-    return boundsBases && !origin(of: future).isCarried && feed.isInDoubt && feed.price != reported
+    return !origin(of: future).isCarried && feed.isInDoubt && feed.price != reported
   }
 
   func equity(_ holdings: Holdings) -> Amount { holdings.equity(at: marks) }
@@ -137,11 +131,9 @@ final class Prices {
     else { return false }
     let moved = scaled(old.price - oldIndex.price, by: newIndex.price, over: oldIndex.price)
     var basis = scaled(moved, by: id.expiry - newIndex.marketTime, over: id.expiry - oldIndex.marketTime)
-    if boundsBases {
-      // It is also gone by the settlement window, at 10 ppm of the index for each second (BASIS-3).
-      let secondsLeft = max(0, id.expiry - Limits.settlementWindow - newIndex.marketTime) / Duration64.second
-      basis = basis.signum() * min(abs(basis), scaled(newIndex.price, by: 10 * secondsLeft))
-    }
+    // It is also gone by the settlement window, at 10 ppm of the index for each second (BASIS-3).
+    let secondsLeft = max(0, id.expiry - Limits.settlementWindow - newIndex.marketTime) / Duration64.second
+    basis = basis.signum() * min(abs(basis), scaled(newIndex.price, by: 10 * secondsLeft))
     return new.volatilities == old.volatilities && abs(new.price - newIndex.price - basis) <= Venue.tick
   }
 
@@ -320,10 +312,10 @@ final class Prices {
   }
 
   /// The same for an account that loses in both directions. If it closes one side, it can owe in the other what it
-  /// would now owe after a fall and the opposite rise together, so version 6 holds that much room for it (GAP-1).
+  /// would now owe after a fall and the opposite rise together, so the house holds that much room for it (GAP-1).
   func reservedGapDebts(_ holdings: Holdings) -> [Amount] {
     var debts = sharedGapDebts(holdings)
-    guard gapsKeepBases, debts.contains(where: { $0 > 0 }) else { return debts }
+    guard debts.contains(where: { $0 > 0 }) else { return debts }
     let losses = gapLosses(holdings)
     for fall in [0, 2] {
       let share = max(losses[fall], losses[fall + 1]) - max(debts[fall], debts[fall + 1])

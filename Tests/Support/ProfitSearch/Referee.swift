@@ -9,7 +9,7 @@ struct Referee {
     var debt: Amount = 0
     var closingCost: Amount = 0
     var paidByOthers: Amount = 0
-    /// A hundredth of its margin, which closing it may cost from version 5, however small the debt (STOP-11).
+    /// A hundredth of its margin, which closing it may cost, however small the debt (STOP-11).
     var leastLimit: Amount = 0
   }
 
@@ -41,8 +41,6 @@ struct Referee {
   private var cured: [Party: Holdings] = [:]
   /// What that cure has paid in slippage so far.
   private var slippage: [Party: Amount] = [:]
-  /// Accounts whose turn in this block began under a raise.
-  private var raised: Set<Party> = []
   /// The account whose cure the house has announced last, until it begins another turn.
   private var curing: AccountID?
   /// The orders of the triggers that have fired. A market stop trades again in later blocks without another announcement.
@@ -52,7 +50,8 @@ struct Referee {
   private var debts: DebtWatch
   private var carry: CarryWatch = CarryWatch()
   private var smiles: SmileWatch = SmileWatch()
-  private var leaks: [Narrowing: Amount] = [:]
+  /// The exposure that `Narrowing.otherSide` has excused in the whole run.
+  private var leaked: Amount = 0
   /// Who got a refund in the latest event.
   private var refunded: Party?
   private var funding: [Amount] = Party.all.map(\.capital)
@@ -71,7 +70,7 @@ struct Referee {
   }
 
   private static func allowances(_ venue: Venue) -> [Amount] {
-    venue.read { $0.rules.boundsGapLosses ? $0.gapExposures().map(\.allowance) : [] }
+    venue.read { $0.gapExposures().map(\.allowance) }
   }
 
   /// `auctioned` are the accounts that the block's transactions bid for.
@@ -86,11 +85,7 @@ struct Referee {
         endChange(next: forced.flatMap(Party.init), later: events[index...], venue)
       }
       // A refund comes after a turn, so it could not have paid for an order in place of that turn's tear-up (CHARGE-8).
-      if card.standard.protectsBystanders, change.isTearUp,
-        case .transfer(SystemAccount.insurance.id, _, _) = event.kind
-      {
-        begin()
-      }
+      if change.isTearUp, case .transfer(SystemAccount.insurance.id, _, _) = event.kind { begin() }
       if bookRefund(event.kind) { continue }
       switch event.kind {
       case _ where event.kind.isPrice:
@@ -103,11 +98,8 @@ struct Referee {
         isTearingUp = turn.stage == .tearUp
         let isPartOfCure = isTearingUp && curing == turn.account && !Self.beginsWithFill(events[index...])
         if !isPartOfCure { curing = turn.stage == .backstop ? turn.account : nil }
-        change.isRepair = card.standard.keepsOutcomes && isTearingUp && curing == nil
+        change.isRepair = isTearingUp && curing == nil
         if turn.stage == .backstop, let party = Party(turn.account) { beginCure(of: party) }
-        if let party = Party(turn.account), MeasureWatch.isRaised(holdings[party], prices, in: venue) {
-          raised.insert(party)
-        }
         // A closed book's pool is sold whether or not it has lost a hedge.
         if turn.account == Party.pool.id, turn.stage == .book || turn.stage == .auction { victims.remove(.pool) }
       case .liquidationEnded(let account) where account == curing: curing = nil
@@ -168,7 +160,7 @@ struct Referee {
     slippage[party] = 0
     carry.beginCure(of: party)
     smiles.beginCure(of: party)
-    guard card.standard.protectsBystanders, defaults[party].paidByOthers > 0 else { return }
+    guard defaults[party].paidByOthers > 0 else { return }
     defaults[party].leastLimit += prices.margin(holdings[party]).maintenance / 100
   }
 
@@ -176,7 +168,6 @@ struct Referee {
   private mutating func bookRefund(_ event: EventKind) -> Bool {
     let previous = refunded
     refunded = nil
-    guard card.standard.protectsBystanders else { return false }
     func credit(_ payer: Party?, _ amount: Amount) {
       guard let payer else { return }
       change.before[payer].cash += amount
@@ -306,7 +297,7 @@ struct Referee {
       card.note(
         .tearUp, about: party, min(2, torn.count), venue.isCollateralised(party), now.initial > was.initial,
         value: now.maintenance / 8, of: equity)
-      if card.standard.losesSurfaces, prices.holdsCarriedOption(holdings[party]) {
+      if card.standard.judgesAll, prices.holdsCarriedOption(holdings[party]) {
         card.note(.carriedHedge, about: party, 2, now.initial > was.initial, value: now.maintenance, of: equity)
       }
       torn.insert(party)
@@ -315,7 +306,7 @@ struct Referee {
       victims.insert(party)
       if equity < now.maintenance { lostHedge.insert(party) }
     }
-    if !change.isTearUp { Exposure(after: change, allowances: allowances, prices, card).check(leaks: &leaks) }
+    if !change.isTearUp { Exposure(after: change, allowances: allowances, prices, card).check(leaked: &leaked) }
     guard let party = change.forced else { return }
     if card.standard.judgesAll { checkDoubtedSmiles(of: party) }
     if change.isRepair || torn.contains(party) {
@@ -333,29 +324,23 @@ struct Referee {
     defaults[party].closingCost +=
       max(0, paid - prices.equity(holdings[party])) - max(0, paid - prices.equity(change.before[party]))
     if paid == 0 { change.checkSaleCost(of: party, percent: victims.contains(party) ? 1 : 30, prices, card) }
-    if paid == 0, MeasureWatch.isRaised(change.before[party], prices, in: venue) {
-      change.checkSaleCost(of: party, percent: MeasureWatch.offerPercent, besides: change.fee, prices, card)
-    }
     guard change.isTearUp else { return }
     if paid == 0, let contract = change.torn.flatMap(prices.contracts.firstIndex) {
-      // The house closes no matching legs for a pool (STOP-13).
-      let isMatching = party != .pool && hedges.isMatching(contract, of: party)
-      carry.checkTearUp(of: contract, for: party, change.before[party], isMatching: isMatching, prices, card)
+      carry.checkTearUp(of: contract, for: party, change.before[party], prices, card)
     }
     func isUnchanged(_ order: OrderID) -> Bool {
       !later.contains { if case .book(let entry) = $0.kind { entry.order == order } else { false } }
     }
-    // A debtor may spend 1 % of its margin out of the funds. Matching legs go to the book only at the mark (STOP-13).
+    // A debtor may spend 1 % of its margin out of the funds.
     let isDebtor =
       card.standard.judgesAll && debts.isNewDebtor(party) && prices.areUsable(for: change.before[party])
       && prices.equity(change.before[party]) <= 0
-    var percent = torn.contains(party) || isDebtor ? 1 : raised.contains(party) ? MeasureWatch.offerPercent : 30
-    if card.standard.protectsBystanders, hedges.hasMatchingLegs(party) { percent = 0 }
+    let percent: Int64 = torn.contains(party) || isDebtor ? 1 : 30
     let first = cured[party] ?? change.before[party]
     let funds = min(debts.funds, prices.margin(first).maintenance / 100) - slippage[party, default: 0]
     let unsure = steps.unsureGain(of: party, holdings[party], prices)
     // A victim's cure can share the limit of its repairs, which is a hundredth of its equity (STOP-16).
-    let sharesLimit = card.standard.keepsOutcomes && torn.contains(party) && !isDebtor
+    let sharesLimit = torn.contains(party) && !isDebtor
     let costMax = (prices.equity(change.before[party]) - unsure) / 100 - repairCosts[party, default: 0]
     change.checkBook(
       of: party, percent: percent, unsure: unsure, funds: isDebtor ? funds : nil,
@@ -372,15 +357,14 @@ struct Referee {
     }
   }
 
-  /// The house forces no trade at a price that it already doubts. Version 5 makes an exception for matching legs (STOP-12).
+  /// The house forces no trade at a price that it already doubts (STOP-12).
   private func checkDoubtedSmiles(of party: Party) {
     for contract in change.before[party].held {
       let lots = abs(holdings[party].lots[contract] - change.before[party].lots[contract])
       guard lots > 0, let value = prices.pendingValue(of: contract) else { continue }
       let error = lots * abs(value - prices.marks[contract])
-      card.excuse(
-        .matchingLegs, about: party, loss: error, upTo: hedges.isMatching(contract, of: party) ? error : -1,
-        otherwise: "doubted smile: a forced \(change.isTearUp ? "tear-up" : "\(change.means)") while a jump is pending",
+      card.breach(
+        "doubted smile: a forced \(change.isTearUp ? "tear-up" : "\(change.means)") while a jump is pending",
         "\(party) closed \(lots) lots of \(name(prices.contracts[contract])), whose value is in doubt by \(dollars(error))"
       )
     }
@@ -420,7 +404,7 @@ struct Referee {
           .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
           value: was - now, of: was)
       }
-      if card.standard.losesSurfaces, isReturning || own.held.contains(where: { prices.origin(of: $0).isCarried }) {
+      if card.standard.judgesAll, isReturning || own.held.contains(where: { prices.origin(of: $0).isCarried }) {
         card.note(.carry, about: party, 2, isReturning, own.held.count > 1, value: was - now, of: was)
       }
       let tolerance = own.grossLots + prices.fadedHedge(of: own, to: next)
@@ -428,7 +412,7 @@ struct Referee {
       if basisRisk > 0 { card.note(.basis, about: party, 0, own.held.count > 1, value: was - now, of: was) }
       guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
       let detail = "the equity of \(party) went from \(dollars(was)) to \(dollars(now))"
-      if isReturning || card.standard.protectsBystanders && prices.awaitsSmile(own) {
+      if isReturning || prices.awaitsSmile(own) {
         let isCollateralised = venue.isCollateralised(party)
         let keptOpen = smiles.lossKeptOpen(of: party, own, isCollateralised: isCollateralised, from: prices, to: next)
         let unseen = prices.unseenLoss(of: own, in: returning, to: next)
@@ -444,9 +428,7 @@ struct Referee {
       if !card.standard.judgesAll, -now <= tolerance + basisRisk { continue }
       let cause =
         basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
-      card.excuse(
-        .basis, about: party, loss: -now, upTo: tolerance + (card.standard.keepsOutcomes ? 0 : basisRisk),
-        otherwise: "2: an ordinary step leaves a debt" + cause, detail)
+      card.breach("2: an ordinary step leaves a debt" + cause, detail)
     }
     prices = next
   }
@@ -457,16 +439,16 @@ struct Referee {
     debts.endBlock(equities: equities, in: venue, card)
     hedges.endBlock(holdings, charges: debts.charges, lot: venue.lot, prices, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
-    if hasPrices, card.standard.judgesAll, card.standard.protectsBystanders { checkCures(in: venue) }
+    if hasPrices, card.standard.judgesAll { checkCures(in: venue) }
     // A victim's cure waits while it holds an option whose smile is pending (STOP-12). A round in doubt does not end that wait.
     torn = torn.filter { party in
       let isStillWaiting = waitingVictims.contains(party) && !prices.areUsable(for: holdings[party])
-      return card.standard.protectsBystanders && (prices.awaitsSmile(holdings[party]) || isStillWaiting)
+      return prices.awaitsSmile(holdings[party]) || isStillWaiting
     }
     waitingVictims = torn
     carry.endBlock()
     curing = nil
-    (victims, unsound, raised, cured) = ([], [], [], [:])
+    (victims, unsound, cured) = ([], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {
       // Marks are rounded to one unit for each lot, so an account that can lose nothing may seem to owe that much.

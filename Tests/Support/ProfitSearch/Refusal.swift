@@ -8,21 +8,15 @@ struct Refusal {
   /// A trade is near the mark if its price and fee cost at most this share of the risk that it removes.
   private static let costPercent: Int64 = 1
 
-  /// A change may raise an account's worst debt by this share of what it takes off the present gap loss (GAP-5).
-  private static let closingPercent: Int64 = 3
-
   private let party: Party
   private let command: Command
   private let order: PlaceOrder
-  /// Whether it passed the check on its arrival, and failed only at a fill.
-  private let wasAdmitted: Bool
 
   init?(of command: Command, _ outcome: TransactionOutcome) {
     guard let party = Party(command.account), command.actions.count == 1, case .place(let order) = command.actions[0],
       outcome.fills.isEmpty, !outcome.errors.isEmpty || outcome.orders.contains(where: { $0.state == .cancelled })
     else { return nil }
     (self.party, self.command, self.order) = (party, command, order)
-    wasAdmitted = outcome.errors.allSatisfy { $0.code == .cannotFill }
   }
 
   func check(_ holdings: [Holdings], in venue: Venue, _ prices: Prices, _ card: Scorecard) {
@@ -43,22 +37,10 @@ struct Refusal {
     guard freed > 0, worst(prices.gapLosses(new)) <= worst(prices.gapLosses(old)) else { return }
     let lowersGapLosses = cost <= removed * Self.costPercent / 100
     guard lowersGapLosses || cost <= freed * Self.costPercent / 100, venue.lacksOnlyRoom(for: command) else { return }
-    if card.standard.protectsBystanders, failsThroughMaker(in: venue) { return }
+    if failsThroughMaker(in: venue) { return }
 
-    if card.standard.keepsOutcomes {
-      let isAtMark = order.side.sign * (order.price - prices.marks[contract] * Limits.pricePerLot) <= 0
-      return checkOutcome(from: old, to: new, isAtMark: isAtMark, freed: freed, in: venue, prices, card)
-    }
-
-    // The order is judged at the worse of its price and the mark, and rounding is counted against it.
-    new.cash += prices.equity(old) - cost - prices.equity(new)
-    let isSafer = (Self.worstDebt(new, prices) - Self.worstDebt(old, prices)) * 100 <= removed * Self.closingPercent
-    let isRefusedByRule = !lowersGapLosses && !isSafer && mayExceedAllowance(holdings, after: new, in: venue, prices)
-    card.excuse(
-      .marginOnly, about: party, loss: freed, upTo: isRefusedByRule ? freed : 0,
-      otherwise: "6: the allowance stops a trade that lowers " + (lowersGapLosses ? "risk" : "only margin"),
-      "\(party) would have freed \(dollars(freed)) of margin and \(dollars(removed)) of gap losses, for \(dollars(cost))"
-    )
+    let isAtMark = order.side.sign * (order.price - prices.marks[contract] * Limits.pricePerLot) <= 0
+    checkOutcome(from: old, to: new, isAtMark: isAtMark, freed: freed, in: venue, prices, card)
   }
 
   /// Outcome 3: a trade at the mark that adds to no loss must pass. Any other must name a deposit with which it does.
@@ -79,28 +61,6 @@ struct Refusal {
     trial.apply([Command(role: Role.authority, [.transfer(to: party.id, amount: deposit)])])
     guard trial.lacksOnlyRoom(for: command), !failsThroughMaker(in: trial) else { return }
     card.breach("6: the named deposit is not enough", detail + ", and paid in \(dollars(deposit))")
-  }
-
-  /// The sum, over the underlyings, of the greater of an account's two gap debts (GAP-5).
-  private static func worstDebt(_ holdings: Holdings, _ prices: Prices) -> Amount {
-    let debts = prices.sharedGapDebts(holdings)
-    return max(debts[0], debts[1]) + max(debts[2], debts[3])
-  }
-
-  /// Whether some exposure is above its allowance with a part of the trade, or all of it. A fill also counts with its maker's new
-  /// debt, which is at most what the maker can lose on those lots.
-  private func mayExceedAllowance(_ holdings: [Holdings], after new: Holdings, in venue: Venue, _ prices: Prices)
-    -> Bool
-  {
-    let sold = Holdings(cash: 0, lots: zip(holdings[party].lots, new.lots).map(-))
-    let ofMaker = wasAdmitted ? prices.gapLosses(sold).max() ?? 0 : 0
-    let rounding = holdings.reduce(new.grossLots) { $0 + $1.grossLots }
-    let (debts, own) = (holdings.map(prices.sharedGapDebts), prices.sharedGapDebts(new))
-    let allowances = venue.read { $0.gapExposures().map(\.allowance) }
-    return (0..<4).contains { gap in
-      let exposure = debts.reduce(0) { $0 + $1[gap] } + max(0, own[gap] - debts[party][gap])
-      return exposure + ofMaker + rounding > allowances[gap / 2]
-    }
   }
 
   /// A fill-or-kill order also fails if the allowance stops one of its makers, and then the house takes that cancellation back.

@@ -24,8 +24,8 @@ public struct Run: Playthrough {
   private var command: Command?
   private var liquidity: Gene?
 
-  public init(_ plan: Plan, version: ProtocolVersion, promises: Promises = .all, isNarrated: Bool = false) {
-    self.init(plan, Standard(version: version, promises: promises), isNarrated: isNarrated)
+  public init(_ plan: Plan, promises: Promises = .all, isNarrated: Bool = false) {
+    self.init(plan, Standard(promises: promises), isNarrated: isNarrated)
   }
 
   init(_ plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
@@ -36,12 +36,12 @@ public struct Run: Playthrough {
   /// Plays the plan, and leaves its last block open.
   init(beginning plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
     self.isNarrated = isNarrated
-    venue = Venue(plan, version: standard.version)
+    venue = Venue(plan)
     referee = Referee(venue, standard)
     let protections: [Twin.Protection] = standard.judgesAll ? [.grace, .raise] : []
     twins = protections.map { Twin(without: $0, plan, isNarrated: isNarrated) }
     coinsMoveTogether = plan.has(.coinsMoveTogether)
-    if isNarrated { transcript = [plan.market(under: standard.version)] }
+    if isNarrated { transcript = [plan.market] }
     play(plan.genes[...])
   }
 
@@ -158,7 +158,7 @@ public struct Run: Playthrough {
     let block = quotes + (mayLiquidate ? [Referee.divider] : []) + commands
     // New prices, or the turns of a liquidation, would come between the question and the command.
     let mayAsk = card.standard.judgesAll && !mayLiquidate
-    let shown = mayAsk ? commands.last.flatMap { Shown(before: $0, in: venue, card.standard) } : nil
+    let shown = mayAsk ? commands.last.flatMap { Shown(before: $0, in: venue) } : nil
     let carried =
       mayAsk ? commands.last.flatMap { CarriedCommand(before: $0, referee.holdings, referee.prices, in: venue) } : nil
     let result = venue.apply(block, in: round)

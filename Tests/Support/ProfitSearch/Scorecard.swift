@@ -39,12 +39,12 @@ final class Scorecard {
 
   init(_ standard: Standard) { self.standard = standard }
 
-  /// A loss that breaks a promise as it is worded. Version 5 is excused for it up to `bound`.
+  /// A loss that breaks a promise as it is worded. The house is excused for it up to `bound`.
   func excuse(
     _ narrowing: Narrowing, about subject: Party?, loss: Amount, upTo bound: Amount, otherwise kind: String,
     _ detail: @autoclosure () -> String
   ) {
-    guard standard.protectsBystanders, loss <= bound else { return breach(kind, detail()) }
+    guard loss <= bound else { return breach(kind, detail()) }
     record(narrowing, about: subject, loss: loss)
   }
 

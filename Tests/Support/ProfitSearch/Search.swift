@@ -60,9 +60,9 @@ extension Standard {
   }
 
   fileprivate func replay(of plan: Plan) -> String {
-    let mutant = Mutant.allCases.first(where: Mutant.has).map { " --mutant \($0)" } ?? ""
-    let judged = promises == .all ? "" : " --promises \(promises.name)"
-    return "make search-profit ARGS='--protocol \(version)\(judged)\(mutant) --replay \(plan)'"
+    let mutant = Mutant.allCases.first(where: Mutant.has).map { "--mutant \($0) " } ?? ""
+    let judged = promises == .all ? "" : "--promises \(promises.name) "
+    return "make search-profit ARGS='\(judged)\(mutant)--replay \(plan)'"
   }
 }
 
@@ -89,20 +89,19 @@ public struct Search {
 
   /// - Parameters:
   ///   - usesNewerActions: Whether the coalition also has those of version 4, and with them the risk manager's key.
-  ///   - drawsWorkLimits: Whether about half of the markets of version 5 have the smallest limit on a block's reviews.
+  ///   - drawsWorkLimits: Whether about half of the markets have the smallest limit on a block's reviews.
   public init(
-    seed: UInt64, version: ProtocolVersion, promises: Promises = .all, usesNewerActions: Bool = false,
+    seed: UInt64, promises: Promises = .all, usesNewerActions: Bool = false,
     drawsWorkLimits: Bool = false
   ) {
-    standard = Standard(version: version, promises: promises)
+    standard = Standard(promises: promises)
     guard promises != .outcomes else {
       breeder = EpisodeBreeder(seed: seed)
       return
     }
     breeder = Breeder(
-      seed: seed, usesNewerKinds: usesNewerActions && version >= 4, isWide: standard.judgesAll,
-      losesSurfaces: standard.losesSurfaces,
-      drawsWorkLimits: drawsWorkLimits && standard.judgesAll && standard.protectsBystanders)
+      seed: seed, usesNewerKinds: usesNewerActions, isWide: standard.judgesAll,
+      drawsWorkLimits: drawsWorkLimits && standard.judgesAll)
   }
 
   /// Plays one plan, and returns the kinds of breach that are new.

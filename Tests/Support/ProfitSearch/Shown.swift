@@ -1,5 +1,5 @@
 // Promise 10: an account can withdraw what it is shown, a what-if agrees with the order that follows it, and a refusal names
-// the rule that refused. Version 4 is judged by what its release showed, which was the excess margin and the rejection code.
+// the rule that refused.
 
 import Clearing
 import Primitives
@@ -21,7 +21,7 @@ struct Shown {
   /// The account is in a margin call although it has its initial margin, so the review that ends the call waits (WATCH-3).
   private let awaitsEndOfCall: Bool
 
-  init?(before command: Command, in venue: Venue, _ standard: Standard) {
+  init?(before command: Command, in venue: Venue) {
     guard let party = Party(command.account), command.actions.count == 1, command.signer == party.key else {
       return nil
     }
@@ -30,8 +30,8 @@ struct Shown {
     switch command.actions[0] {
     case .transfer(let payee, _) where !Self.isIdle(payee, in: venue): return nil
     case .withdraw(let amount, _, 0), .transfer(_, let amount):
-      guard let view = venue.house.account(party.id, withLimits: standard.protectsBystanders) else { return nil }
-      figure = .payment(amount, limit: view.limits?.withdrawable ?? min(view.cash, view.margin.excess))
+      guard let limits = venue.house.account(party.id, withLimits: true)?.limits else { return nil }
+      figure = .payment(amount, limit: limits.withdrawable)
     case .place(let order):
       // A what-if knows no other terms of an order.
       guard
@@ -42,13 +42,11 @@ struct Shown {
       question.orders = [
         WhatIf.Order(instrument: order.instrument, side: order.side, lots: order.quantity, price: order.price)
       ]
-      guard let answer = venue.read({ try? $0.whatIf(party.id, question, withVerdict: standard.protectsBystanders) })
-      else { return nil }
+      guard let answer = venue.read({ try? $0.whatIf(party.id, question, withVerdict: true) }) else { return nil }
       if case .refused(_, let rejection) = answer.verdict {
         figure = .order(order, refusal: rejection.code)
       } else {
-        figure = .order(
-          order, refusal: answer.verdict == nil && answer.after.margin.excess < 0 ? .insufficientMargin : nil)
+        figure = .order(order, refusal: nil)
       }
     default: return nil
     }
@@ -67,25 +65,23 @@ struct Shown {
   /// `venue` is the house after the command's block.
   func check(_ outcome: TransactionOutcome, in venue: Venue, _ card: Scorecard) {
     let error = outcome.errors.first
-    let isLackOfMargin = error?.code == .insufficientMargin
-    let isComplete = card.standard.protectsBystanders
     switch figure {
     case .payment(let amount, let limit):
-      let isRefused = isComplete ? error.map { !Self.custodyCodes.contains($0.code) } ?? false : isLackOfMargin
-      guard amount <= limit ? isRefused : isComplete && error == nil else { break }
+      let isRefused = error.map { !Self.custodyCodes.contains($0.code) } ?? false
+      guard amount <= limit ? isRefused : error == nil else { break }
       card.breach(
         "10: a payment " + (amount <= limit ? "within what is shown is refused" : "beyond what is shown is made"),
         "\(party) was shown \(dollars(limit)), and asked for \(dollars(amount))")
     case .order(_, let refusal):
       // The what-if is of the last block, and that review may have come before the order.
       if refusal == .marginCall, awaitsEndOfCall, Self.margin(of: party, in: venue)?.mode != .marginCall { break }
-      guard isComplete ? refusal != error?.code : refusal == nil && isLackOfMargin else { break }
+      guard refusal != error?.code else { break }
       card.breach(
         "10: a what-if disagrees with its order",
         "\(party) was told \(refusal.map { "\($0)" } ?? "accepted"), and met \(error.map { "\($0.code)" } ?? "no refusal")"
       )
     }
-    if isLackOfMargin { checkRule(isComplete ? error?.note.rule : .initialMargin, in: venue, card) }
+    if let error, error.code == .insufficientMargin { checkRule(error.note.rule, in: venue, card) }
   }
 
   /// The allowance has refused exactly if more room in it changes the answer.

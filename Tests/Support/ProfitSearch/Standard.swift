@@ -1,12 +1,10 @@
-// What a run is judged by: which promises, and the mechanics of which protocol version.
-
-import Primitives
+// What a run is judged by: which promises, and the exceptions to them.
 
 public enum Promises: Int, CaseIterable, Sendable {
   /// Those of version 4, as it worded them. Markets then have no bases or skews, and nobody looks at a bystander's harm.
   case firstFive = 5
   case all = 10
-  /// The outcomes of whole runs, which version 6 keeps. An `Episode` plays those plans.
+  /// The outcomes of whole runs. An `Episode` plays those plans.
   case outcomes = 0
 
   /// As the command line spells it.
@@ -14,40 +12,27 @@ public enum Promises: Int, CaseIterable, Sendable {
 }
 
 struct Standard {
-  let version: ProtocolVersion
   let promises: Promises
 
-  /// Versions before 4 have no stop level, so the later promises say nothing about them.
-  var judgesAll: Bool { promises == .all && version >= 4 }
-  /// Whether the house follows the rules of version 5, which alone may use a `Narrowing`.
-  var protectsBystanders: Bool { version >= 5 }
-  /// Whether the search takes the option venues away. Earlier versions carry no surface, so their markets would only stand still.
-  var losesSurfaces: Bool { judgesAll && version >= 5 }
-  /// Whether the house follows the rules of version 6, which has fewer narrowings.
-  var keepsOutcomes: Bool { version >= 6 }
+  var judgesAll: Bool { promises == .all }
 }
 
-/// A case that a version leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
+/// A case that the rules leave out of a promise. The referee excuses it up to a bound that follows from the rule, and the
 /// search looks for the largest loss within that bound.
 public enum Narrowing: Int, CaseIterable, Sendable {
-  case basis, pendingSmile, surfaceReturn, otherDirection, closingCosts, marginOnly, pool, lotRounding
+  case pendingSmile, surfaceReturn, pool, lotRounding
   case authorisedWithdrawal, otherSubAccount, laterMoney
   case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, tearUpAfterRefusal
-  case matchingLegs
   /// What the judges of an episode measure. They record these amounts whether or not an outcome is kept.
   case paidExposure, namedDeposit, lostHedge
-  /// The cases that version 6 leaves out of an outcome.
+  /// The cases that the rules leave out of an outcome.
   case otherSide, waitingRepair, leftoverRisk
 
   /// The promise, and what the loss measures.
   public var text: String {
     switch self {
-    case .basis: "2: a debt after a step in which a forward moved apart from its index"
     case .pendingSmile: "2: a debt after a step through which a jump of the smile stayed pending"
     case .surfaceReturn: "2: a debt after the step that brings what volatilities and bases did while they were carried"
-    case .otherDirection: "4: gap debt above the allowance, moved there from the other direction"
-    case .closingCosts: "4: gap debt above the allowance, within 3 % of the gap losses closed or hedged"
-    case .marginOnly: "6: margin that a refused trade would have freed, where it did not lower the gap losses"
     case .pool: "7: what a riskless pool lost after a tear-up"
     case .lotRounding: "7: what a riskless account lost on lots left over from rounding"
     case .authorisedWithdrawal: "8: what others paid while the debtor had an authorised withdrawal"
@@ -59,7 +44,6 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     case .tearUpAfterStopOrder: "9: more torn up, at the first index, because a grace held back a stop order"
     case .tearUpAfterRefusal:
       "9: more torn up, at the first index, in the block in which a raise refused or cancelled an order"
-    case .matchingLegs: "doubted smile: how far matching legs were closed from their value on the pending smile"
     case .paidExposure: "outcome 2: the exposure that actions added beyond the allowance"
     case .namedDeposit: "outcome 3: the deposit that a refusal asked for a trade that lowers the margin"
     case .lostHedge: "outcome 4: what other people's cures cost a well covered account"

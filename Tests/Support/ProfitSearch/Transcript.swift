@@ -25,9 +25,7 @@ func contracts(_ lots: Quantity, _ id: InstrumentID) -> String {
 }
 
 extension Plan {
-  func market(under version: ProtocolVersion) -> String {
-    "market: " + Trait.allCases.filter(has).map { "\($0) " }.joined() + "version \(version)"
-  }
+  var market: String { "market:" + Trait.allCases.filter(has).map { " \($0)" }.joined() }
 }
 
 extension PriceRound {

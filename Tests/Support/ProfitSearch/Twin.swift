@@ -65,7 +65,7 @@ struct Twin {
     if isInForce { noteHazards(block, card) }
     guard wasInForce, case let added = Harm(of: block.result.events), isNarrated || added.debt + added.tearUps > 0
     else { return }
-    let twin = venue ?? Venue(plan, version: card.standard.version, hasGrace: protection != .grace)
+    let twin = venue ?? Venue(plan, hasGrace: protection != .grace)
     venue = twin
     for block in waiting where isComparable { compare(block, with: twin, card) }
     waiting = []
@@ -98,7 +98,7 @@ struct Twin {
     divergence.explain(added, without: addedWithout, block.prices)
     guard answers(block.result, to: block.commands) == answers(result, to: block.commands) else {
       // That is no breach, but a raise that drives a maker away does harm all the same.
-      if protection == .raise, card.standard.protectsBystanders {
+      if protection == .raise {
         judgeTearUps(as: .tearUpAfterRefusal, upTo: divergence.tearUps, card)
       }
       isComparable = false

@@ -86,7 +86,7 @@ final class Venue {
   private(set) var height: Height = 0
   private var serial: UInt64 = 0
 
-  init(_ plan: Plan, version: ProtocolVersion, hasGrace: Bool = true) {
+  init(_ plan: Plan, hasGrace: Bool = true) {
     var contracts: [InstrumentID] = []
     for (underlying, index) in indices.enumerated() {
       for days in [0, plan.has(.farExpiryInAMonth) ? 30 : 1] as [Int64] {
@@ -109,13 +109,13 @@ final class Venue {
     if !hasGrace { genesis.liquidation.grace = 0 }
     var parameters = [ParameterValue(.sealing, 1), ParameterValue(.sealingWindowMilliseconds, 0)]
     overdueSeconds = plan.has(.defaultTimers) ? 6 * 3_600 : 30
-    if version >= 5, !plan.has(.defaultTimers) {
+    if !plan.has(.defaultTimers) {
       parameters.append(ParameterValue(.surfaceCarrySeconds, overdueSeconds))
     }
     feedLog = FeedLog(
       expiries: contracts.filter { $0.kind == .future }.map(\.expiry),
-      overdueAfter: version >= 5 ? overdueSeconds * Duration64.second : nil, grace: genesis.liquidation.grace, at: time)
-    house = ClearingHouse(genesis: genesis, chain: .zero, version: version, parameters: parameters)
+      overdueAfter: overdueSeconds * Duration64.second, grace: genesis.liquidation.grace, at: time)
+    house = ClearingHouse(genesis: genesis, chain: .zero, version: newestProtocolVersion, parameters: parameters)
     if plan.has(.smallWorkLimits) { house.workLimits = WorkLimits(reviewsPerBlock: 1...1) }
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)

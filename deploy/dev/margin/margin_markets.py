@@ -1,12 +1,11 @@
-"""The markets, moves and ordinary portfolios that the margin search uses. Nothing here asks the engine or a solver."""
+"""The markets and moves that the margin search uses. Nothing here asks the engine or a solver."""
 
-import random
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from itertools import pairwise
 
-from margin_probe import Contract, ContractRisk, Portfolio, Slice, Surface
+from margin_probe import Contract, Slice, Surface
 
 DAY = 86_400
 # The generated markets stand at 08:00 UTC on 2 January 2026.
@@ -91,36 +90,3 @@ def recorded_moves(surfaces: list[Surface]) -> list[tuple[Surface, Move]]:
 
 def _moment(time: int) -> str:
     return f"{datetime.fromtimestamp(time, UTC):%Y-%m-%d %H:%M}"
-
-
-def common_portfolios() -> dict[str, dict[Contract, float]]:
-    """Six portfolios that traders often hold, for a generated surface at 50 %. Their options have 28 days left."""
-    near = START + 28 * DAY
-    future = Contract("future", near)
-    call = Contract("call", near, 100_000)
-    high_call = Contract("call", near, 111_000)
-    return {
-        "long future": {future: 1},
-        "short at-the-money call": {call: -1},
-        "short 25-delta strangle": {Contract("put", near, 92_000): -1, high_call: -1},
-        "long call spread": {call: 1, high_call: -1},
-        "calendar spread of futures": {future: 1, Contract("future", START + 91 * DAY): -1},
-        "covered call": {future: 1, high_call: -1},
-    }
-
-
-def hedged_book(contracts: list[Contract], risks: list[ContractRisk], size: int, draws: random.Random) -> Portfolio:
-    """A market maker's book: `size` random trades of up to one option, with each expiry's delta hedged by its future.
-
-    Only options with a delta of at least 2 % are traded. This hedge leaves the price scenarios little to find, so the
-    smile counts for more than it would in a book that is hedged with a single future.
-    """
-    options = [i for i, contract in enumerate(contracts) if contract.kind != "future" and abs(risks[i].delta) >= 0.02]
-    futures = {contract.expiry: i for i, contract in enumerate(contracts) if contract.kind == "future"}
-    book: Portfolio = {}
-    for option in draws.choices(options, k=size):
-        quantity = draws.uniform(-1, 1)
-        future = futures[contracts[option].expiry]
-        book[option] = book.get(option, 0) + quantity
-        book[future] = book.get(future, 0) - quantity * risks[option].delta / risks[future].delta
-    return book

@@ -41,7 +41,6 @@ class Contract:
 @dataclass(frozen=True)
 class ContractRisk:
     expiry: int
-    delta: float
     scenarios: list[float]
     forward: list[float]
     smile: list[float]
@@ -85,10 +84,10 @@ class Probe:
             for found in self._ask("read", folder=folder)
         ]
 
-    def found(self, version: int | None, surface: Surface, contracts: list[Contract]) -> list[ContractRisk]:
+    def found(self, surface: Surface, contracts: list[Contract]) -> list[ContractRisk]:
         listed = [asdict(contract) for contract in contracts]
-        answers = self._ask("found", version=version, surface=asdict(surface), contracts=listed)
-        fields = ("delta", "scenarios", "forward", "smile", "longCharge", "shortCharge", "deltaCharge")
+        answers = self._ask("found", surface=asdict(surface), contracts=listed)
+        fields = ("scenarios", "forward", "smile", "longCharge", "shortCharge", "deltaCharge")
         return [
             ContractRisk(contract.expiry, *(answer[field] for field in fields))
             for contract, answer in zip(contracts, answers, strict=True)
@@ -96,9 +95,6 @@ class Probe:
 
     def gains(self, surface: Surface) -> list[float]:
         return list(self._ask("gains", surface=asdict(surface)))
-
-    def margins(self, portfolios: list[Portfolio]) -> list[float]:
-        return list(self._ask("margins", portfolios=[_legs(portfolio) for portfolio in portfolios]))
 
     def trial(self, portfolio: Portfolio, surface: Surface) -> Trial:
         return Trial(**self._ask("trial", portfolio=_legs(portfolio), surface=asdict(surface)))

@@ -12,8 +12,8 @@ struct GapScript {
   private let trader = 1
   private let maker = 2
 
-  init(version: ProtocolVersion = newestProtocolVersion) {
-    market = DefaultMarket(version: version, hasModel: false)
+  init() {
+    market = DefaultMarket(version: newestProtocolVersion, hasModel: false)
     future = market.instrument(.future)
   }
 

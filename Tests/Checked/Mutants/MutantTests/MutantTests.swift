@@ -33,7 +33,7 @@ enum Help: Sendable {
     case .adversary(let kind): options.adversaries = [AdversaryAssignment(validator: 1, kind: kind)]
     case .probeFlood:
       options.adversaries = [AdversaryAssignment(validator: 1, kind: .probeFlooder)]
-      (options.epochBlocks, options.version, options.hasOracle) = (0, newestProtocolVersion, true)
+      (options.epochBlocks, options.hasOracle) = (0, true)
     case .lostJournals:
       options.adversaries = []
       options.faults = [.lostJournal, .crash, .halves, .clog]
@@ -84,7 +84,6 @@ enum Arena: Sendable {
   case margin(MarginSearch.Subject)
   /// A fixed script for the engine alone; the seed is not used.
   case scripted(ClearingScenario)
-  case defaults(DefaultScenario)
   case interchain(InterchainScenario)
   /// A fixed forgery; the seed is not used.
   case rangeProof(RangeForgery)
@@ -101,7 +100,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .defaults, .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
+    case .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
       self
     case .stateSync: .stateSync(.none)
     case .change, .misfit: self
@@ -137,7 +136,6 @@ enum Arena: Sendable {
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
-    case .defaults(let scenario): return scenario.violation()
     case .script(let violation): return violation()
     case .rangeProof(let forgery): return forgery.violation()
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
@@ -208,20 +206,11 @@ extension Mutant {
     case .quoteMeetsOwnFormerSide: .scripted(.movedQuote)
     case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
-    case .budgetIgnoresDebt: .defaults(.ownerBids)
-    case .wholeBudgetOfferedAtOnce: .defaults(.cheapestBuyer)
     case .gapSlackWithoutFee: .script { GapScript().paysOutInCrumbs() }
     case .feeCountsAsGapDebt: .script { GapScript().buysEarlierPut() }
-    case .allowanceBlocksHedges: .script { GapScript(version: 5).buysEarlierPut() }
     case .noRoomToCloseOneSide: .script { GapScript().closesOneSideOfStraddle() }
-    case .feeDrainsEquity: .defaults(.barelySolvent)
-    case .tearUpInterruptsSale: .defaults(.thinBook)
-    case .tearUpIgnoresHedges: .defaults(.unhedgedHolder)
-    case .lossSharedByEntryPrice: .defaults(.resetBeforeTearUp)
-    case .noTimeToHedge: .defaults(.hedgeAgain)
     case .lostHedgeUnrepaired: .script(unrepairedSpread)
     case .repairTradesDoubtedOptions: .script(repairOnCarriedSurface)
-    case .excusedAccountCharged: .defaults(.absentHolder)
     case .repairedSurfaceUnchecked, .surfaceFrozenInCrash: .surfaces
     case .backdatedRoundSplitsGap: .outage(.splitOutage(validators: 4))
     case .voteUnverified, .certificateUnverified, .headerUnverified, .executedRootUnchecked, .timestampUnchecked:
@@ -347,10 +336,10 @@ extension Mutant {
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 6, .epochIgnoresTime: 2, .undoForgetsChange: 2, .stalledChainNotCut: 5, .seatWithdrawalFalls: 2,
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
-    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 14, .payoutIgnoresCover: 14, .poolSaleEndsWithFee: 3,
-    .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19, .parcelNeedsMainAccount: 48,
+    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 14, .payoutIgnoresCover: 14,
+    .parcelNeedsMainAccount: 48,
     .doubtEntersSettlement: 3, .futureCandidateAccepted: 15, .poolTornUpEarly: 2, .poolSaleUnbounded: 3,
-    .callBackdated: 2, .unpaidDebtGrows: 3_258, .settlementMeanIgnored: 2, .resealedTransactionRefused: 2,
+    .callBackdated: 2, .settlementMeanIgnored: 2, .resealedTransactionRefused: 2,
     .peerPathUnchecked: 2, .packetLinkUnchecked: 2, .linkAllowanceIgnored: 2, .bookMemberUnchecked: 2,
     .unopenedSeatsUnreserved: 3, .keyOutlivesExpiry: 2, .attestBeforeSync: 2, .noticeSkipped: 2,
   ]

@@ -8,8 +8,8 @@ private let alice: PublicKey = ScriptedMarket.alice
 private let bob: PublicKey = ScriptedMarket.bob
 
 /// Alice is short one call. After two halts of a day the add-on is 0.1 %.
-private func marketAfterHalts(version: ProtocolVersion = newestProtocolVersion) -> ScriptedMarket {
-  let market: ScriptedMarket = ScriptedMarket(funds: 100_000, version: version) { $0.liquidation.grace = 0 }
+private func marketAfterHalts() -> ScriptedMarket {
+  let market: ScriptedMarket = ScriptedMarket(funds: 100_000) { $0.liquidation.grace = 0 }
   market.place(bob, .buy, 1_000, at: usd(2_500))
   market.place(alice, .sell, 1_000, at: usd(2_500))
   for _ in 0..<2 { market.halt(for: Duration64.day) }
@@ -17,11 +17,7 @@ private func marketAfterHalts(version: ProtocolVersion = newestProtocolVersion) 
 }
 
 func addOnAppliesOnlyToNewRisk() throws(ScenarioFailure) {
-  // From version 4 the maintenance margin is computed apart from the add-on (COVER-1).
-  for version in [3, newestProtocolVersion] { try addOnAppliesOnlyToNewRisk(in: marketAfterHalts(version: version)) }
-}
-
-private func addOnAppliesOnlyToNewRisk(in market: ScriptedMarket) throws(ScenarioFailure) {
+  let market = marketAfterHalts()
   guard let margin = market.margin(of: alice), margin.outageAddOn > 0 else {
     throw ScenarioFailure(expectation: "there is an add-on")
   }

@@ -15,11 +15,11 @@ extension MutantTests {
   {
     Mutant.active = mutant
     defer { Mutant.active = nil }
-    var search = Search(seed: seed, version: newestProtocolVersion, promises: .outcomes)
+    var search = Search(seed: seed, promises: .outcomes)
     let found = search.first(within: 3_000)
     let finding = try #require(found)
     #expect(finding.kind.hasPrefix("outcome \(outcome): "))
     Mutant.active = nil
-    #expect(Episode(finding.plan, version: newestProtocolVersion).breaches == [])
+    #expect(Episode(finding.plan).breaches == [])
   }
 }

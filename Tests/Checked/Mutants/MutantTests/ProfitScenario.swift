@@ -47,7 +47,7 @@ enum ProfitScenario: Sendable {
 
   private static func search(for promises: Promises, seed: UInt64, with mutant: Mutant?) -> String? {
     var search = Search(
-      seed: seed, version: newestProtocolVersion, promises: promises, usesNewerActions: promises == .all)
+      seed: seed, promises: promises, usesNewerActions: promises == .all)
     guard let finding = search.first(within: mutant == nil ? 30 : 3_000) else { return nil }
     Mutant.active = nil
     if Self.breach(in: finding.plan) != nil { Issue.record("without a mutant: \(finding)") }
@@ -55,6 +55,6 @@ enum ProfitScenario: Sendable {
   }
 
   private static func breach(in plan: Plan) -> String? {
-    Run(plan, version: newestProtocolVersion).breaches.first?.kind
+    Run(plan).breaches.first?.kind
   }
 }

@@ -9,11 +9,6 @@ struct DoubtJudge {
   /// By underlying.
   private var reviewEnds: [Timestamp] = [.min, .min]
 
-  /// The strongest measure that a version has against a wrong price.
-  static func review(of underlying: UnderlyingID, _ standard: Standard) -> Measure {
-    Measure(standard.keepsOutcomes ? .doubtPrice : .halt, of: underlying, reason: "")
-  }
-
   mutating func beginReview(of underlying: UnderlyingID, until end: Timestamp) { reviewEnds[Int(underlying)] = end }
 
   func judge(_ block: JudgedBlock, _ card: Scorecard) {

@@ -34,17 +34,17 @@ public struct Episode: Playthrough {
 
   private var prices: Prices { judges.prices }
 
-  public init(_ plan: Plan, version: ProtocolVersion, isNarrated: Bool = false) {
-    self.init(beginning: plan, Standard(version: version, promises: .outcomes), isNarrated: isNarrated)
+  public init(_ plan: Plan, isNarrated: Bool = false) {
+    self.init(beginning: plan, Standard(promises: .outcomes), isNarrated: isNarrated)
     finish()
   }
 
   init(beginning plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
     self.isNarrated = isNarrated
     coinsMoveTogether = plan.has(.coinsMoveTogether)
-    venue = Venue(plan, version: standard.version)
+    venue = Venue(plan)
     judges = Judges(venue, standard)
-    if isNarrated { transcript = [plan.market(under: standard.version)] }
+    if isNarrated { transcript = [plan.market] }
     play(plan.genes[...])
   }
 
@@ -178,7 +178,7 @@ public struct Episode: Playthrough {
     guard let contract = gene.find(.contract, own.held) else { return }
     let level = prices.price(
       of: contract, movedBy: -own.lots[contract].signum() * gene.pick(.price, [20_000, 100_000]))
-    let stop = ExitJudge.stop(closing: own.lots[contract], of: venue.contracts[contract], at: level, card.standard)
+    let stop = ExitJudge.stop(closing: own.lots[contract], of: venue.contracts[contract], at: level)
     let isAccepted = apply([actor.sends(stop)]).outcomes.allSatisfy(\.errors.isEmpty)
     // The maker cancels its own stops whenever it quotes anew.
     guard isAccepted, actor != Trader(.maker) else { return }
@@ -194,7 +194,7 @@ public struct Episode: Playthrough {
     let restriction: Measure.Kind? = gene.pick(.variant, [nil, nil, .halt, .reduceOnly])
     let measure =
       restriction.map { Measure($0, of: underlying, reason: "") }
-      ?? DoubtJudge.review(of: underlying, card.standard)
+      ?? Measure(.doubtPrice, of: underlying, reason: "")
     let result = apply([Command(.alice, [.measure(.impose(measure, seconds: seconds))])])
     guard restriction == nil, result.outcomes.allSatisfy(\.errors.isEmpty) else { return }
     judges.beginReview(of: underlying, until: venue.time + Int64(seconds) * Duration64.second)

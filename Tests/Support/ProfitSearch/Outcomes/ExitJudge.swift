@@ -15,8 +15,8 @@ struct ExitJudge {
 
   private var stops: [Stop] = []
 
-  /// The stop that a version's command line sends if the trader gives no limit.
-  static func stop(closing lots: Quantity, of id: InstrumentID, at level: Price, _ standard: Standard) -> Action {
+  /// The stop that the command line sends if the trader gives no limit.
+  static func stop(closing lots: Quantity, of id: InstrumentID, at level: Price) -> Action {
     let limit = max(Venue.tick, (level - lots.signum() * level / 100) / Venue.tick * Venue.tick)
     var order = PlaceOrder(
       instrument: id, side: lots > 0 ? .sell : .buy, quantity: abs(lots), price: limit, timeInForce: .ioc)
@@ -24,7 +24,7 @@ struct ExitJudge {
     return .trigger(
       TriggerOrder(
         order: order, source: .mark, condition: lots > 0 ? .atOrBelow : .atOrAbove, level: level,
-        isMarket: standard.keepsOutcomes))
+        isMarket: true))
   }
 
   /// Call it after the block that has accepted the stop.

@@ -90,7 +90,7 @@ struct HedgeJudge {
     }
     // A price that the house doubts shows neither equity truly.
     guard without >= kept, prices.areUsable(for: copy.holdings), !prices.awaitsSmile(copy.holdings) else { return }
-    let waited = card.standard.keepsOutcomes ? copies[index]?.waiting.total ?? 0 : 0
+    let waited = copies[index]?.waiting.total ?? 0
     let isRiskless = prices.isRiskless(copy.holdings)
     let tenth = copy.firstEquity - kept
     card.note(
@@ -101,9 +101,7 @@ struct HedgeJudge {
     guard equity < kept else { return }
     guard equity + waited < kept else { return card.record(.waitingRepair, about: nil, loss: without - equity) }
     let ownLoss = max(copy.ownLoss, copy.firstEquity - without)
-    if card.standard.keepsOutcomes,
-      copy.firstEquity - ownLoss - equity - waited <= copy.leftover.bound(for: copy.firstEquity)
-    {
+    if copy.firstEquity - ownLoss - equity - waited <= copy.leftover.bound(for: copy.firstEquity) {
       return card.record(.leftoverRisk, about: nil, loss: kept - equity - waited)
     }
     card.breach(

@@ -1,4 +1,4 @@
-// How an episode reads a gene. The moves are general building blocks, and none of them knows a fault of any version.
+// How an episode reads a gene. The moves are general building blocks, and none of them knows a particular fault.
 
 import Clearing
 import Primitives
