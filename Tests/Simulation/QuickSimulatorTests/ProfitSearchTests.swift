@@ -5,27 +5,6 @@ import ProfitSearch
 import Testing
 
 @Suite struct ProfitSearchTests {
-  /// Each plan breaks a promise in a house that lacks the rule.
-  @Test(arguments: [
-    ("GAP-4", "1.74.1gsijpqo00"),
-    ("STOP-11", "0.8fls.16q.ejte1tqomip"),
-    ("GAP-5", "1.b8qo.b5vb5s5faip.8jjts9jdpt4ikg"),
-    ("GAP-6", "qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o"),
-    ("STOP-16", "pa8.8bcyt7xkw0.8br3v6yby8.8bdanehp1c.2rrvthnyfb.t0mow6no2k1s.pe2odrckiefwz5amau4h"),
-    ("CHARGE-8", "0.74.1g67.cuuclsy1ypt"),
-    ("CHARGE-7", "cn4.48hs.2rrvthnyfb.cuuclsy1xq9"),
-    ("CHARGE-7", "0.0.2rrvthnyu2.abdsfrr3xtt"),
-    ("STOP-10", "0.74.obo1kqu2be339eqc8001"),
-    ("HALT-11", "0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l"),
-    ("GAP-2", "1.74.jbneumfwg74.808jx715rlt.2rrvthny13"),
-    ("GAP-2", "1.b8qo.bu6zklc.b8qo"),
-    ("STOP-12", "sg.17eoh88w.6vd0uy7sxig1lvuqbr5"),
-    ("BASIS-1", "0.zik581s.f37yg041ekg.ewoemy2o.fmbt3nr4.2rrvthnymh.emlcchuiz29.3f52gzazf5tcbnr7vnl"),
-  ])
-  func aRuleKeepsItsPromise(rule: String, text: String) throws {
-    #expect(Run(try #require(Plan(text))).breaches == [], "\(rule) should prevent this")
-  }
-
   @Test(arguments: [
     ("so.2b8u2xs83k.4pl6w3ovgmaysj78oht.ncxkikjjfbj7l", Narrowing.pendingSmile),
     ("0.1bokvzri8.2rrvthnytj.96hq4bups01", .authorisedWithdrawal),
@@ -94,7 +73,7 @@ import Testing
   }
 
   @Test func theHouseKeepsItsPromises() throws {
-    var search = Search(seed: 2, usesNewerActions: true)
+    var search = Search(seed: 2)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)
@@ -103,12 +82,14 @@ import Testing
   }
 
   @Test func `WATCH-4: the promises hold while margin calls wait`() {
-    var search = Search(seed: 2, usesNewerActions: true, drawsWorkLimits: true)
+    var search = Search(seed: 2, drawsWorkLimits: true)
     #expect(search.first(within: 120)?.description == nil)
     #expect(search.niches > 50)
   }
 
   @Test(arguments: [
+    // The allowance refuses an order, as its what-if has said, and the refusal names that rule.
+    "1.b8qo.bu6zklc.b8qo",
     // One expiry is in doubt during a gap.
     "0.7uq8jr36io0.9qtou3gn4.20vrbk9reo.ndwj8z3pn6gox",
     // A debtor tries to pay a fee out of an open step.
@@ -240,6 +221,11 @@ import Testing
   @Test func theRefereeNoticesAHouseThatIgnoresAHalt() {
     #expect(MeasureDrill.halt(isFaulty: false) == [])
     #expect(MeasureDrill.halt(isFaulty: true).map(\.kind) == ["HALT-7: an order keeps its old price after a halt"])
+  }
+
+  @Test func aPlanIsPrintedAsItIsRead() {
+    let text = "1.b8qo.b5vb5s5faip.8jjts9jdpt4ikg"
+    #expect(Plan(text)?.description == text)
   }
 
   @Test(arguments: ["", "0.!", "zzzzzz.1"]) func textThatIsNoPlanIsRefused(text: String) { #expect(Plan(text) == nil) }

@@ -6,8 +6,7 @@ import ProfitSearch
 
 let usage = """
   usage: make search-profit ARGS='[OPTION VALUE]...'
-    --promises N   5 for those of version 4 alone, 10 for all, or `outcomes` for the outcomes of whole runs
-                   (default: 10 and the outcomes)
+    --promises N   10 for the ten promises, or `outcomes` for the outcomes of whole runs (default: both)
     --seed N       (default: 1)
     --seconds N    stop after this long (default: 60, unless --runs is given)
     --runs N       stop after this many runs
@@ -47,7 +46,7 @@ if arguments == ["--help"] {
   say(usage)
   exit(0)
 }
-let promises = option("--promises") { name in Promises.allCases.first { $0.name == name } }
+let promises = option("--promises") { Promises(rawValue: $0) }
 let seed = option("--seed") { UInt64($0) } ?? 1
 let runs = count("--runs") ?? .max
 let seconds = count("--seconds") ?? (runs == .max ? 60 : .max)
@@ -68,8 +67,8 @@ if let replay {
 let start = ContinuousClock.now
 // The tests of the mutants search with the standard limits, so a seed that is found here has to do the same.
 let hasMutant = Mutant.allCases.contains(where: Mutant.has)
-var searches = (promises.map { [$0] } ?? [.all, .outcomes]).map {
-  Search(seed: seed, promises: $0, usesNewerActions: true, drawsWorkLimits: !hasMutant)
+var searches = (promises.map { [$0] } ?? Promises.allCases).map {
+  Search(seed: seed, promises: $0, drawsWorkLimits: !hasMutant)
 }
 var played = 0
 var (found, elapsed) = (0, 0)

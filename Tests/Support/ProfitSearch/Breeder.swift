@@ -14,31 +14,24 @@ struct Breeder: PlanBreeder {
   var subject: Party?
   var random: SeededRandom
   let freshOneIn: Int = 8
-  private let usesNewerKinds: Bool
-  /// Whether markets have bases, skews and long slides, and traders hold bonds and positions with several legs.
-  private let isWide: Bool
   private let drawsWorkLimits: Bool
 
-  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool, drawsWorkLimits: Bool) {
+  init(seed: UInt64, drawsWorkLimits: Bool) {
+    random = SeededRandom(seed: seed)
     self.drawsWorkLimits = drawsWorkLimits
-    (random, self.usesNewerKinds, self.isWide) = (SeededRandom(seed: seed), usesNewerKinds, isWide)
   }
 
-  var traits: [Plan.Trait] {
-    guard isWide else { return Plan.Trait.plain }
-    return drawsWorkLimits ? Plan.Trait.allCases : Plan.Trait.ofMarkets
-  }
+  var traits: [Plan.Trait] { drawsWorkLimits ? Plan.Trait.allCases : Plan.Trait.ofMarkets }
 
   mutating func fresh() -> Plan {
     var plan = Plan(traits: UInt32(below(1 << traits.count) & below(1 << traits.count)))
     // Most real networks have these.
-    for trait in [Plan.Trait.mainNetwork, .checkedSurfaces, .pairedStrikes, .distantExpiries]
-    where isWide && below(2) == 0 {
+    for trait in [Plan.Trait.mainNetwork, .checkedSurfaces, .pairedStrikes, .distantExpiries] where below(2) == 0 {
       plan.traits |= 1 << trait.rawValue
     }
     if drawsWorkLimits, below(3) == 0 { plan.traits |= 1 << Plan.Trait.smallWorkLimits.rawValue }
     plan.genes = position(in: plan)
-    if isWide, below(6) == 0 { plan.genes.insert(outage(in: plan), at: pick([0, plan.genes.count])) }
+    if below(6) == 0 { plan.genes.insert(outage(in: plan), at: pick([0, plan.genes.count])) }
     for _ in 0...below(5) { plan.genes += phrase(in: plan) }
     return plan
   }
@@ -52,7 +45,7 @@ struct Breeder: PlanBreeder {
       case 0: plan.genes += phrase(in: plan)
       case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
       case 6...8:
-        let hasTwists = isWide && plan.genes[index].kind == .round
+        let hasTwists = plan.genes[index].kind == .round
         let twists: [Gene.Field] = [.twist, .slide, .surfaces]
         plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? twists : []))] = below(256)
       case 9: plan.genes.remove(at: index)
@@ -64,14 +57,14 @@ struct Breeder: PlanBreeder {
   }
 
   private mutating func phrase(in plan: Plan) -> [Gene] {
-    if usesNewerKinds, below(10) == 0 {
+    if below(10) == 0 {
       return [gene(below(4) > 0 ? .action(.measure) : pick(Gene.Kind.newer), in: plan)]
     }
-    if isWide, below(24) == 0 { return [outage(in: plan)] }
+    if below(24) == 0 { return [outage(in: plan)] }
     // A market maker is usually there.
-    if isWide, below(16) == 0 { return [gene(.liquidity, in: plan)] }
-    if isWide, below(12) == 0 { return shape(in: plan) }
-    if isWide, below(12) == 0 { return [hedge(by: subject?.rawValue ?? party(in: plan), in: plan)] }
+    if below(16) == 0 { return [gene(.liquidity, in: plan)] }
+    if below(12) == 0 { return shape(in: plan) }
+    if below(12) == 0 { return [hedge(by: subject?.rawValue ?? party(in: plan), in: plan)] }
     switch below(12) {
     case 0, 1: return position(in: plan)
     case 2...4: return [gene(.round, in: plan)]
@@ -95,7 +88,7 @@ struct Breeder: PlanBreeder {
 
   /// A trade at the mark, perhaps a hedge, and perhaps the withdrawal of all free cash.
   private mutating func position(in plan: Plan) -> [Gene] {
-    if isWide, below(3) == 0 { return shape(in: plan) }
+    if below(3) == 0 { return shape(in: plan) }
     var trade = gene(.deal, in: plan)
     (trade[.aim], trade[.price], trade[.variant], trade[.joins]) = (0, 0, 0, 0)
     var hedge = trade
@@ -147,7 +140,7 @@ struct Breeder: PlanBreeder {
   }
 
   private mutating func payout(by actor: Int, in plan: Plan) -> Gene {
-    var payout = gene(.action(pick([.withdraw, .withdraw, .shard, .transfer] + (isWide ? [.postBond] : []))), in: plan)
+    var payout = gene(.action(pick([.withdraw, .withdraw, .shard, .transfer, .postBond])), in: plan)
     (payout[.actor], payout[.size], payout[.joins]) = (actor, 1, 0)
     return payout
   }
@@ -165,8 +158,8 @@ struct Breeder: PlanBreeder {
       gene[isOwn ? .actor : .other] = subject.rawValue
       if below(2) == 0 { gene[.aim] = Int((isOwn ? Gene.Aim.closeOwn : pick([.relieveOther, .takeOrder])).rawValue) }
     }
-    for field in [Gene.Field.twist, .slide] where isWide && kind == .round && below(3) == 0 { gene[field] = below(256) }
-    if isWide, kind == .round, below(12) == 0 { gene[.surfaces] = below(256) }
+    for field in [Gene.Field.twist, .slide] where kind == .round && below(3) == 0 { gene[field] = below(256) }
+    if kind == .round, below(12) == 0 { gene[.surfaces] = below(256) }
     gene[.kind] = Gene.Kind.older.firstIndex(of: kind) ?? 0
     if let place = Gene.Kind.newer.firstIndex(of: kind) { (gene[.isNewer], gene[.kind]) = (1, place) }
     return gene

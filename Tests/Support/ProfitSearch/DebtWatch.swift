@@ -74,25 +74,23 @@ struct DebtWatch {
 
   /// `equity` leaves out the gains of steps that have not ended.
   func endLiquidation(of debtor: Party, equity: Amount, _ card: Scorecard) {
-    guard card.standard.judgesAll, min(equity, owed[debtor]) > 0 else { return }
+    guard min(equity, owed[debtor]) > 0 else { return }
     card.breach(
       "8: a debtor leaves its liquidation with money",
       "\(debtor) keeps \(dollars(equity)), and owes \(dollars(owed[debtor]))")
   }
 
   mutating func endBlock(equities: [Amount], in venue: Venue, _ card: Scorecard) {
-    if card.standard.judgesAll {
-      checkFunds(card)
-      for debtor in Party.all where debtors.contains(debtor) && owed[debtor] > 0 {
-        checkOtherMoney(of: debtor, equities: equities, in: venue, card)
-      }
+    checkFunds(card)
+    for debtor in Party.all where debtors.contains(debtor) && owed[debtor] > 0 {
+      checkOtherMoney(of: debtor, equities: equities, in: venue, card)
     }
     for debtor in Party.all where owed[debtor] > 0 && !venue.isInLiquidation(debtor) {
       forgiven[debtor] += owed[debtor]
       owed[debtor] = 0
     }
     // The rule sets no limit on money that comes later. What a debtor still had when it left is a breach in `endLiquidation`.
-    for debtor in Party.all where card.standard.judgesAll && min(forgiven[debtor], equities[debtor]) > 0 {
+    for debtor in Party.all where min(forgiven[debtor], equities[debtor]) > 0 {
       card.excuse(
         .laterMoney, about: debtor, loss: min(forgiven[debtor], equities[debtor]), upTo: forgiven[debtor],
         otherwise: "8: others stay charged while a former debtor has new money",

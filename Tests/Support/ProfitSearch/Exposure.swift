@@ -38,7 +38,7 @@ struct Exposure {
         \(dollars(now)); the allowance is \(dollars(allowance))
         """)
     }
-    for direction in 0..<2 where card.standard.judgesAll { checkJointMove(direction, leak: &leak) }
+    for direction in 0..<2 { checkJointMove(direction, leak: &leak) }
     guard leak > 0 else { return }
     leaked += leak
     card.record(.otherSide, about: change.parties.first, loss: leaked)

@@ -16,8 +16,8 @@ struct Hazards {
       if !prices.areUsable(for: holdings[party]) { noteHiddenDebt(of: party, card) }
       if venue.isInLiquidation(party) { noteLiquidation(of: party, card) }
       if hasActed, party != .maker { noteHedges(of: party, card) }
-      if card.standard.judgesAll { noteFairness(to: party, gaps: gaps, card, hasActed: hasActed) }
-      guard card.standard.judgesAll, prices.carriesAny, party != .maker else { continue }
+      noteFairness(to: party, gaps: gaps, card, hasActed: hasActed)
+      guard prices.carriesAny, party != .maker else { continue }
       noteUnseenLoss(of: party, card)
       if prices.holdsCarriedOption(holdings[party]) { noteCarriedOptions(of: party, card) }
     }

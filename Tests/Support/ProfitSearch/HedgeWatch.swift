@@ -33,7 +33,7 @@ struct HedgeWatch {
       lost[party].buy(old.lots[contract] - new.lots[contract], of: contract, at: price)
     }
     let equity = prices.equity(old) - unsure
-    if card.standard.judgesAll, reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
+    if reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
       equity > 0, equity >= prices.margin(old).maintenance
     {
       sleepers[party] = Sleeper(equity: equity, contracts: old.held, marks: prices.marks)
@@ -52,7 +52,6 @@ struct HedgeWatch {
   mutating func endBlock(_ holdings: [Holdings], charges: [Amount], lot: Quantity, _ prices: Prices, _ card: Scorecard)
   {
     reached = []
-    guard card.standard.judgesAll else { return }
     for party in Party.all {
       let harm = charges[party] + max(0, prices.equity(lost[party]))
       if !party.isInCoalition, harm > 0 { card.note(.harm, about: party, charges[party] > 0 ? 1 : 0, amount: harm) }

@@ -10,7 +10,7 @@ public struct MeasureDrill {
 
   private init() {
     venue = Venue(Plan(traits: 0))
-    referee = Referee(venue, Standard(promises: .firstFive))
+    referee = Referee(venue)
     for command in Command.appointment { play(command) }
   }
 

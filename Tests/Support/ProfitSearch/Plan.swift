@@ -65,8 +65,6 @@ public struct Plan: Equatable, Sendable, LosslessStringConvertible {
     /// A block reviews only one account by its cover, so that margin calls wait as they do in a large house (WATCH-3).
     case smallWorkLimits
 
-    /// Those that the search for the first five promises draws from.
-    static let plain: [Trait] = allCases.filter { $0.rawValue < distantExpiries.rawValue }
     /// Those that describe a market that a network can have.
     static let ofMarkets: [Trait] = allCases.filter { $0 != smallWorkLimits }
   }

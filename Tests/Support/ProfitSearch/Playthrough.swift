@@ -29,22 +29,21 @@ protocol Playthrough {
   func continued(with genes: ArraySlice<Gene>) -> Self
 }
 
-extension Standard {
+extension Promises {
   func play(_ plan: Plan, isNarrated: Bool = false) -> any Playthrough {
-    guard promises == .outcomes else { return Run(plan, self, isNarrated: isNarrated) }
-    return Episode(plan, isNarrated: isNarrated)
+    self == .outcomes ? Episode(plan, isNarrated: isNarrated) : Run(plan, isNarrated: isNarrated)
   }
 
   /// Plays the plan, so that further genes can follow.
   func begin(_ plan: Plan) -> any Playthrough {
-    promises == .outcomes ? Episode(beginning: plan, self) : Run(beginning: plan, self)
+    self == .outcomes ? Episode(beginning: plan) : Run(beginning: plan)
   }
 }
 
 extension Plan {
   /// Plays the plan, and tells what happens.
   public func replay(promises: Promises) -> (transcript: [String], breaches: [Breach]) {
-    let played = Standard(promises: promises).play(self, isNarrated: true)
+    let played = promises.play(self, isNarrated: true)
     return (played.transcript, played.card.breaches)
   }
 }

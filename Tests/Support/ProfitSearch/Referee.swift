@@ -59,8 +59,8 @@ struct Referee {
 
   var holdings: [Holdings] { change.after }
 
-  init(_ venue: Venue, _ standard: Standard) {
-    card = Scorecard(standard)
+  init(_ venue: Venue) {
+    card = Scorecard()
     prices = Prices(venue)
     hedges = HedgeWatch(prices)
     debts = DebtWatch(venue)
@@ -297,7 +297,7 @@ struct Referee {
       card.note(
         .tearUp, about: party, min(2, torn.count), venue.isCollateralised(party), now.initial > was.initial,
         value: now.maintenance / 8, of: equity)
-      if card.standard.judgesAll, prices.holdsCarriedOption(holdings[party]) {
+      if prices.holdsCarriedOption(holdings[party]) {
         card.note(.carriedHedge, about: party, 2, now.initial > was.initial, value: now.maintenance, of: equity)
       }
       torn.insert(party)
@@ -308,7 +308,7 @@ struct Referee {
     }
     if !change.isTearUp { Exposure(after: change, allowances: allowances, prices, card).check(leaked: &leaked) }
     guard let party = change.forced else { return }
-    if card.standard.judgesAll { checkDoubtedSmiles(of: party) }
+    checkDoubtedSmiles(of: party)
     if change.isRepair || torn.contains(party) {
       let cost = prices.equity(change.before[party]) - prices.equity(holdings[party])
       repairCosts[party, default: 0] += max(change.slippage, cost)
@@ -333,7 +333,7 @@ struct Referee {
     }
     // A debtor may spend 1 % of its margin out of the funds.
     let isDebtor =
-      card.standard.judgesAll && debts.isNewDebtor(party) && prices.areUsable(for: change.before[party])
+      debts.isNewDebtor(party) && prices.areUsable(for: change.before[party])
       && prices.equity(change.before[party]) <= 0
     let percent: Int64 = torn.contains(party) || isDebtor ? 1 : 30
     let first = cured[party] ?? change.before[party]
@@ -404,7 +404,7 @@ struct Referee {
           .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
           value: was - now, of: was)
       }
-      if card.standard.judgesAll, isReturning || own.held.contains(where: { prices.origin(of: $0).isCarried }) {
+      if isReturning || own.held.contains(where: { prices.origin(of: $0).isCarried }) {
         card.note(.carry, about: party, 2, isReturning, own.held.count > 1, value: was - now, of: was)
       }
       let tolerance = own.grossLots + prices.fadedHedge(of: own, to: next)
@@ -424,8 +424,6 @@ struct Referee {
           detail)
         continue
       }
-      // Version 4 worded this promise for markets without bases.
-      if !card.standard.judgesAll, -now <= tolerance + basisRisk { continue }
       let cause =
         basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
       card.breach("2: an ordinary step leaves a debt" + cause, detail)
@@ -439,7 +437,7 @@ struct Referee {
     debts.endBlock(equities: equities, in: venue, card)
     hedges.endBlock(holdings, charges: debts.charges, lot: venue.lot, prices, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
-    if hasPrices, card.standard.judgesAll { checkCures(in: venue) }
+    if hasPrices { checkCures(in: venue) }
     // A victim's cure waits while it holds an option whose smile is pending (STOP-12). A round in doubt does not end that wait.
     torn = torn.filter { party in
       let isStillWaiting = waitingVictims.contains(party) && !prices.areUsable(for: holdings[party])

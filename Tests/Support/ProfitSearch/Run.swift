@@ -24,22 +24,17 @@ public struct Run: Playthrough {
   private var command: Command?
   private var liquidity: Gene?
 
-  public init(_ plan: Plan, promises: Promises = .all, isNarrated: Bool = false) {
-    self.init(plan, Standard(promises: promises), isNarrated: isNarrated)
-  }
-
-  init(_ plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
-    self.init(beginning: plan, standard, isNarrated: isNarrated)
+  public init(_ plan: Plan, isNarrated: Bool = false) {
+    self.init(beginning: plan, isNarrated: isNarrated)
     finish()
   }
 
   /// Plays the plan, and leaves its last block open.
-  init(beginning plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
+  init(beginning plan: Plan, isNarrated: Bool = false) {
     self.isNarrated = isNarrated
     venue = Venue(plan)
-    referee = Referee(venue, standard)
-    let protections: [Twin.Protection] = standard.judgesAll ? [.grace, .raise] : []
-    twins = protections.map { Twin(without: $0, plan, isNarrated: isNarrated) }
+    referee = Referee(venue)
+    twins = [Twin.Protection.grace, .raise].map { Twin(without: $0, plan, isNarrated: isNarrated) }
     coinsMoveTogether = plan.has(.coinsMoveTogether)
     if isNarrated { transcript = [plan.market] }
     play(plan.genes[...])
@@ -48,7 +43,7 @@ public struct Run: Playthrough {
   func continued(with genes: ArraySlice<Gene>) -> Run {
     var run = self
     run.venue = Venue(copying: venue)
-    run.referee.card = Scorecard(card.standard)
+    run.referee.card = Scorecard()
     for index in twins.indices { run.twins[index].detach() }
     (run.card.played, run.card.blocks) = (card.played, card.blocks)
     run.play(genes)
@@ -157,7 +152,7 @@ public struct Run: Playthrough {
       round != nil || venue.house.defaults.liquidations.count + venue.house.defaults.poolSales.count > 0
     let block = quotes + (mayLiquidate ? [Referee.divider] : []) + commands
     // New prices, or the turns of a liquidation, would come between the question and the command.
-    let mayAsk = card.standard.judgesAll && !mayLiquidate
+    let mayAsk = !mayLiquidate
     let shown = mayAsk ? commands.last.flatMap { Shown(before: $0, in: venue) } : nil
     let carried =
       mayAsk ? commands.last.flatMap { CarriedCommand(before: $0, referee.holdings, referee.prices, in: venue) } : nil
@@ -176,7 +171,7 @@ public struct Run: Playthrough {
       commands: block, round: round, result: result, holdings: referee.holdings,
       progress: LiquidationProgress.ofAll(after: result.events, in: venue), prices: referee.prices)
     for index in twins.indices { twins[index].follow(played, referee.card) }
-    if card.standard.judgesAll, let command = commands.last, let outcome, Party(command.account) != nil {
+    if let command = commands.last, let outcome, Party(command.account) != nil {
       Refusal(of: command, outcome)?.check(referee.holdings, in: venue, referee.prices, card)
       shown?.check(outcome, in: venue, card)
       carried?.checkReserve(referee.holdings, after: result.events, referee.prices, in: venue, card)

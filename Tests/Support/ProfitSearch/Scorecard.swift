@@ -25,7 +25,6 @@ final class Scorecard {
     let situation: Int
   }
 
-  let standard: Standard
   /// How many genes have taken effect.
   var played: Int = 0
   var blocks: Int64 = 0
@@ -36,8 +35,6 @@ final class Scorecard {
   private(set) var losses: [Narrowing: Amount] = [:]
   /// How many genes each of them took.
   private(set) var lossLengths: [Narrowing: Int] = [:]
-
-  init(_ standard: Standard) { self.standard = standard }
 
   /// A loss that breaks a promise as it is worded. The house is excused for it up to `bound`.
   func excuse(

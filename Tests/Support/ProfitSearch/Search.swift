@@ -4,34 +4,34 @@ public import Primitives
 
 public struct Finding: Sendable, CustomStringConvertible {
   public let kind: String
-  let standard: Standard
+  let promises: Promises
   public private(set) var plan: Plan
 
   /// With the least that shows the same kind of breach.
   public func shrunk() -> Finding {
     var finding = self
-    finding.plan = plan.shrunk(isThorough: true) { standard.play($0).card.breaches.contains { $0.kind == kind } }
+    finding.plan = plan.shrunk(isThorough: true) { promises.play($0).card.breaches.contains { $0.kind == kind } }
     return finding
   }
 
-  public var description: String { "== \(kind)\n" + standard.story(of: plan) }
+  public var description: String { "== \(kind)\n" + promises.story(of: plan) }
 }
 
 /// The largest loss that a search has found within a narrowing.
 public struct LargestLoss: Sendable, CustomStringConvertible {
   public let narrowing: Narrowing
   public let amount: Amount
-  let standard: Standard
+  let promises: Promises
   public private(set) var plan: Plan
 
   /// Without the genes and traits that add nothing to the loss.
   public func shrunk() -> LargestLoss {
-    let least = plan.shrunk(isThorough: false) { standard.play($0).card.losses[narrowing, default: 0] >= amount }
-    let loss = standard.play(least).card.losses[narrowing, default: 0]
-    return LargestLoss(narrowing: narrowing, amount: loss, standard: standard, plan: least)
+    let least = plan.shrunk(isThorough: false) { promises.play($0).card.losses[narrowing, default: 0] >= amount }
+    let loss = promises.play(least).card.losses[narrowing, default: 0]
+    return LargestLoss(narrowing: narrowing, amount: loss, promises: promises, plan: least)
   }
 
-  public var description: String { "\(narrowing.text): \(dollars(amount)) USD\n  \(standard.replay(of: plan))" }
+  public var description: String { "\(narrowing.text): \(dollars(amount)) USD\n  \(promises.replay(of: plan))" }
 }
 
 extension Plan {
@@ -53,7 +53,7 @@ extension Plan {
   }
 }
 
-extension Standard {
+extension Promises {
   /// The transcript, and the command that replays it.
   fileprivate func story(of plan: Plan) -> String {
     (play(plan, isNarrated: true).transcript + [replay(of: plan)]).joined(separator: "\n")
@@ -61,7 +61,7 @@ extension Standard {
 
   fileprivate func replay(of plan: Plan) -> String {
     let mutant = Mutant.allCases.first(where: Mutant.has).map { "--mutant \($0) " } ?? ""
-    let judged = promises == .all ? "" : "--promises \(promises.name) "
+    let judged = self == .all ? "" : "--promises \(rawValue) "
     return "make search-profit ARGS='\(judged)\(mutant)--replay \(plan)'"
   }
 }
@@ -75,7 +75,7 @@ public struct Search {
 
   private typealias Elite = (plan: Plan, value: Int64, subject: Party?)
 
-  private let standard: Standard
+  private let promises: Promises
   private var breeder: any PlanBreeder
   private var repeater: Repeater = Repeater()
   private var elites: [Scorecard.Niche: Elite] = [:]
@@ -87,21 +87,10 @@ public struct Search {
   private var kinds: Set<String> = []
   private var losses: [Narrowing: LargestLoss] = [:]
 
-  /// - Parameters:
-  ///   - usesNewerActions: Whether the coalition also has those of version 4, and with them the risk manager's key.
-  ///   - drawsWorkLimits: Whether about half of the markets have the smallest limit on a block's reviews.
-  public init(
-    seed: UInt64, promises: Promises = .all, usesNewerActions: Bool = false,
-    drawsWorkLimits: Bool = false
-  ) {
-    standard = Standard(promises: promises)
-    guard promises != .outcomes else {
-      breeder = EpisodeBreeder(seed: seed)
-      return
-    }
-    breeder = Breeder(
-      seed: seed, usesNewerKinds: usesNewerActions, isWide: standard.judgesAll,
-      drawsWorkLimits: drawsWorkLimits && standard.judgesAll)
+  /// - Parameter drawsWorkLimits: Whether about half of the markets have the smallest limit on a block's reviews.
+  public init(seed: UInt64, promises: Promises = .all, drawsWorkLimits: Bool = false) {
+    self.promises = promises
+    breeder = promises == .outcomes ? EpisodeBreeder(seed: seed) : Breeder(seed: seed, drawsWorkLimits: drawsWorkLimits)
   }
 
   /// Plays one plan, and returns the kinds of breach that are new.
@@ -110,7 +99,7 @@ public struct Search {
     if runs % 40_000 == 0 { (elites, groups, visits) = ([:], [], [:]) }
     if let plan = repeater.next() {
       runs += 1
-      return learn(from: standard.play(plan).card, of: plan, after: [])
+      return learn(from: promises.play(plan).card, of: plan, after: [])
     }
     let (parent, start) = stem ?? chooseStem()
     runs += 1
@@ -123,12 +112,12 @@ public struct Search {
 
   private mutating func learn(from card: Scorecard, of plan: Plan, after earlier: [Breach]) -> [Finding] {
     record(card, of: plan)
-    if standard.promises == .outcomes { repeater.learn(from: card, of: plan, isLucky: breeder.below(24) == 0) }
+    if promises == .outcomes { repeater.learn(from: card, of: plan, isLucky: breeder.below(24) == 0) }
     for (narrowing, amount) in card.losses where amount > losses[narrowing]?.amount ?? 0 {
-      losses[narrowing] = LargestLoss(narrowing: narrowing, amount: amount, standard: standard, plan: plan)
+      losses[narrowing] = LargestLoss(narrowing: narrowing, amount: amount, promises: promises, plan: plan)
     }
     return (earlier + card.breaches).filter { kinds.insert($0.kind).inserted }.map {
-      Finding(kind: $0.kind, standard: standard, plan: plan)
+      Finding(kind: $0.kind, promises: promises, plan: plan)
     }
   }
 
@@ -144,7 +133,7 @@ public struct Search {
     var parent = chosen?.plan ?? breeder.fresh()
     if breeder.below(4) == 0 { parent.traits ^= 1 << breeder.pick(breeder.traits).rawValue }
     let open = breeder.pick([0, 0, 0, 1, 1, 2, 3, parent.genes.count])
-    let start = standard.begin(parent.prefix(max(0, parent.genes.count - open)))
+    let start = promises.begin(parent.prefix(max(0, parent.genes.count - open)))
     record(start.card, of: parent)
     return (parent, start)
   }

@@ -29,13 +29,16 @@ struct ExcuseScenario: Sendable {
 
   /// Bounds that catch a mutant whose own arena is elsewhere, each with the first seed to try.
   static let further: [Mutant: (seed: UInt64, scenario: ExcuseScenario)] = [
-    .payoutIgnoresCover: (2, payout), .missedCommitteeRefused: (2, briefCutOff),
+    .payoutIgnoresCover: (2, payout), .salePriceUnlimited: (1, lastingDebt), .missedCommitteeRefused: (2, briefCutOff),
     .shardKeepsOwnHistory: (12, amendedRange),
   ]
 
   /// Fees are paid out in a block that also opens a batch or changes the terms.
   private static let payout: Self = windDown(
     "before and after the block", [.marketChanges, .sealing, .defaults], [], steps: 70)
+
+  /// A gap makes debtors, whose forced sales then cost more than the waterfall has paid for them.
+  private static let lastingDebt: Self = windDown("have outlived their step", [.defaults], [(16, .priceGap)], steps: 20)
 
   /// A shard cannot follow a missed committee until its upgrade to version 3. Nothing else cuts one off for only a while.
   private static let briefCutOff: Self = world("after it was cut off") {

@@ -5,22 +5,17 @@ import ProfitSearch
 import Testing
 
 enum ProfitScenario: Sendable {
-  /// The search for the first five promises has fewer situations to explore, and so finds their mutants sooner.
-  case search(Promises)
+  case search
   /// A fixed plan, where a search would take too long. `make search-profit ARGS='--replay PLAN'` prints it.
   case plan(String)
 
   static let killers: [Mutant: ProfitScenario] = [
-    .takerFillUnchecked: .search(.firstFive), .negotiationUnchecked: .search(.firstFive),
-    .positionTransferUnchecked: .search(.firstFive), .payoutUnchecked: .search(.firstFive),
-    .stopLevelIgnored: .search(.firstFive), .tearUpBeforeBook: .search(.firstFive),
-    .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive),
-    .chargeIgnoresGain: .search(.firstFive), .gapAllowanceIgnored: .search(.firstFive),
-    .equityCountsForEachCoin: .search(.all), .fundsKeepRecoveries: .search(.all),
-    .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all),
-    .pendingSmileTraded: .search(.all), .withdrawableIgnoresAllowance: .search(.all),
-    .surfaceNotCarried: .search(.all), .carriedSurfaceNeedsNoReserve: .search(.all),
-    .carriedOptionTornUpEarly: .search(.all),
+    .takerFillUnchecked: .search, .negotiationUnchecked: .search, .positionTransferUnchecked: .search,
+    .payoutUnchecked: .search, .stopLevelIgnored: .search, .tearUpBeforeBook: .search, .salePriceUnlimited: .search,
+    .chargeIgnoresUnderlying: .search, .chargeIgnoresGain: .search, .gapAllowanceIgnored: .search,
+    .equityCountsForEachCoin: .search, .fundsKeepRecoveries: .search, .waitingWithdrawalEscapes: .search,
+    .graceDelaysCure: .search, .pendingSmileTraded: .search, .withdrawableIgnoresAllowance: .search,
+    .surfaceNotCarried: .search, .carriedSurfaceNeedsNoReserve: .search, .carriedOptionTornUpEarly: .search,
     // A margin raise is in force when a cure meets a bid near the mark.
     .raiseLimitsOffer: .plan("0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l"),
     // A conversion loses one leg to a tear-up, and prices move on.
@@ -41,13 +36,12 @@ enum ProfitScenario: Sendable {
   func violation(seed: UInt64, with mutant: Mutant?) -> String? {
     switch self {
     case .plan(let text): Plan(text).flatMap(Self.breach)
-    case .search(let promises): Self.search(for: promises, seed: seed, with: mutant)
+    case .search: Self.search(seed: seed, with: mutant)
     }
   }
 
-  private static func search(for promises: Promises, seed: UInt64, with mutant: Mutant?) -> String? {
-    var search = Search(
-      seed: seed, promises: promises, usesNewerActions: promises == .all)
+  private static func search(seed: UInt64, with mutant: Mutant?) -> String? {
+    var search = Search(seed: seed)
     guard let finding = search.first(within: mutant == nil ? 30 : 3_000) else { return nil }
     Mutant.active = nil
     if Self.breach(in: finding.plan) != nil { Issue.record("without a mutant: \(finding)") }

@@ -35,15 +35,15 @@ public struct Episode: Playthrough {
   private var prices: Prices { judges.prices }
 
   public init(_ plan: Plan, isNarrated: Bool = false) {
-    self.init(beginning: plan, Standard(promises: .outcomes), isNarrated: isNarrated)
+    self.init(beginning: plan, isNarrated: isNarrated)
     finish()
   }
 
-  init(beginning plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
+  init(beginning plan: Plan, isNarrated: Bool = false) {
     self.isNarrated = isNarrated
     coinsMoveTogether = plan.has(.coinsMoveTogether)
     venue = Venue(plan)
-    judges = Judges(venue, standard)
+    judges = Judges(venue)
     if isNarrated { transcript = [plan.market] }
     play(plan.genes[...])
   }
@@ -51,7 +51,7 @@ public struct Episode: Playthrough {
   func continued(with genes: ArraySlice<Gene>) -> Episode {
     var episode = self
     episode.venue = Venue(copying: venue)
-    episode.judges.card = Scorecard(card.standard)
+    episode.judges.card = Scorecard()
     episode.card.played = card.played
     episode.card.blocks = card.blocks
     episode.play(genes)

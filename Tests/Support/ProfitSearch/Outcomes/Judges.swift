@@ -38,8 +38,8 @@ struct Judges {
   private var doubts: DoubtJudge = DoubtJudge()
   private var debts: DebtJudge = DebtJudge()
 
-  init(_ venue: Venue, _ standard: Standard) {
-    card = Scorecard(standard)
+  init(_ venue: Venue) {
+    card = Scorecard()
     prices = Prices(venue)
     members = [Party.alice, .bob, .carol, .maker, .holder].map {
       Member(trader: Trader($0), holdings: Holdings(of: $0, in: venue))

@@ -1,20 +1,10 @@
 // What a run is judged by: which promises, and the exceptions to them.
 
-public enum Promises: Int, CaseIterable, Sendable {
-  /// Those of version 4, as it worded them. Markets then have no bases or skews, and nobody looks at a bystander's harm.
-  case firstFive = 5
-  case all = 10
+public enum Promises: String, CaseIterable, Sendable {
+  /// The ten promises that hold for each action and each block. A `Run` plays those plans.
+  case all = "10"
   /// The outcomes of whole runs. An `Episode` plays those plans.
-  case outcomes = 0
-
-  /// As the command line spells it.
-  public var name: String { self == .outcomes ? "outcomes" : "\(rawValue)" }
-}
-
-struct Standard {
-  let promises: Promises
-
-  var judgesAll: Bool { promises == .all }
+  case outcomes
 }
 
 /// A case that the rules leave out of a promise. The referee excuses it up to a bound that follows from the rule, and the
