@@ -29,7 +29,7 @@ struct ExcuseScenario: Sendable {
 
   /// Bounds that catch a mutant whose own arena is elsewhere, each with the first seed to try.
   static let further: [Mutant: (seed: UInt64, scenario: ExcuseScenario)] = [
-    .payoutIgnoresCover: (2, payout), .salePriceUnlimited: (1, lastingDebt), .missedCommitteeRefused: (2, briefCutOff),
+    .payoutIgnoresCover: (8, payout), .salePriceUnlimited: (1, lastingDebt), .missedCommitteeRefused: (2, briefCutOff),
     .shardKeepsOwnHistory: (12, amendedRange),
   ]
 

@@ -13,7 +13,7 @@ struct GapScript {
   private let maker = 2
 
   init() {
-    market = DefaultMarket(version: newestProtocolVersion, hasModel: false)
+    market = DefaultMarket(hasModel: false)
     future = market.instrument(.future)
   }
 

@@ -147,7 +147,7 @@ enum Arena: Sendable {
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
     case .margin(let subject):
-      var search = MarginSearch(seed: seed, version: newestProtocolVersion)
+      var search = MarginSearch(seed: seed)
       let finding = search.search(subject, portfolios: 1_000)
       return finding.ratio > 1 / 0.99 ? finding.description : nil
     case .market:
