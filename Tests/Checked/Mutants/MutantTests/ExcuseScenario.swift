@@ -17,7 +17,10 @@ struct ExcuseScenario: Sendable {
   }
 
   static let killers: [Mutant: ExcuseScenario] = [
-    .parcelNeedsMainAccount: windDown("of margin to spare", [.defaults, .links], [(15, .priceGap)], steps: 16),
+    // Each outage leaves parcels in transit, and the move puts one of their owners into a margin call.
+    .parcelNeedsMainAccount: windDown(
+      "of margin to spare", [.defaults, .links],
+      [(15, .priceMove(percent: -17))] + (9...14).map { ($0, .outage(hours: 3)) }, steps: 16),
     .doubtEntersSettlement: windDown("below every true price", [.expiries, .disputedPrices], [], steps: 50),
     .haltPenaltyIgnoresRekey: shard("owes at most 0", .honest, [(22, .rekey(network: 0)), (22, .outage(hours: 25))]),
     .haltTakesWholeBond: shard("owes at most", .halts),
