@@ -1,9 +1,9 @@
 // What a run has reached of the rules that spare bystanders, so that a test can tell that its commands were not too tame.
 
 public enum BystanderCase: CaseIterable, Sendable {
-  /// GAP-4, GAP-5: a change was refused for a debt that the whole equity would cover, and one passed only as safer.
-  /// From version 6, the latter is one that added to a gap debt beyond the allowance (GAP-6).
-  case jointGapRefused, saferBeyondAllowance
+  /// GAP-4, GAP-6: a change was refused for a debt that the whole equity would cover, and one passed although it added to a gap
+  /// debt beyond the allowance.
+  case jointGapRefused, feesBeyondAllowance
   /// CHARGE-7
   case withdrawalRecalled, bondRecalled
   /// CHARGE-8: a refund to each layer, and one in a later block than the charge.
@@ -14,16 +14,10 @@ public enum BystanderCase: CaseIterable, Sendable {
   case smallDebtLimit
   /// STOP-12: a cure was put off altogether, and one closed only the account's other legs.
   case cureAwaitsSmile, cureBesideSmile
-  /// STOP-13: what was unwound, and where the legs went.
-  case conversionUnwound, boxUnwound, marginRestored, unwindingSold, unwindingPassedOn, wholeExpiryClosed
-  /// STOP-13: an unwinding was put off until a smile was confirmed.
-  case unwindingAwaitsSmile
   /// STOP-16: an excess needed no repair. A repair closed legs, and did so on the book.
   case excessTolerated, riskRestored, repairSold
   /// STOP-16: a repair had to wait, reopened futures meanwhile, and went on later. A holder was passed over to avoid that.
   case repairWaits, futuresPutBack, repairResumed, holderAskedLast
-  /// STOP-14
-  case activationAwaitsGrace, activationDuringLiquidation
 }
 
 extension Model {

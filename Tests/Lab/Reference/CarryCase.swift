@@ -1,8 +1,8 @@
 // What a run has reached of the rules for carried surfaces, so that a test can tell that its commands were not too tame.
 
 public enum CarryCase: CaseIterable, Sendable {
-  /// CARRY-1: a round or its jump was not remembered, and one repeated the remembered forward beside another index.
-  case doubtPassedOver, jumpPassedOver, forwardRepeated
+  /// CARRY-1: a round or its jump was not remembered.
+  case doubtPassedOver, jumpPassedOver
   /// CARRY-2: an expiry got a carried record, and one got it in its settlement window.
   case carried, carriedInWindow
   /// CARRY-2: a quorum's round replaced a carried record, did so with a jump, or was too old for that.

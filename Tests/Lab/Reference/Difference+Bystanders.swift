@@ -1,4 +1,4 @@
-// Where the engine and the model disagree about the records of version 5, about bonds, and about pending smiles.
+// Where the engine and the model disagree about waterfall payments, repairs, the backlog of reviews, bonds and pending smiles.
 
 import Clearing
 import Governance
@@ -8,15 +8,10 @@ import Wire
 
 extension Model {
   private static let paymentsTable: TableID = TableID(108)
-  private static let lostHedgesTable: TableID = TableID(109)
   private static let backlogTable: TableID = TableID(119)
   private static let repairsTable: TableID = TableID(131)
 
   func bystanderDifference(_ engine: ClearingHouse) -> String? {
-    let began = engine.market.rulebook.tables.bystanderRules[SingletonKey()]?.began
-    guard began == state.bystanderRulesBegan, engine.market.protectsBystanders == protectsBystanders else {
-      return "the beginning of version 5's rules: engine \(began ?? -1), model \(state.bystanderRulesBegan ?? -1)"
-    }
     var bonds: [AccountID: Amount] = [:]
     engine.market.rulebook.governance.bonds.forEach { bonds[$0] = $1 }
     var isPending: [Series: Bool] = [:]
@@ -25,15 +20,13 @@ extension Model {
     }
 
     // Default management keeps these tables to itself, so they are compared as they are stored.
-    var stored = StoredRecords(of: [Self.paymentsTable, Self.lostHedgesTable, Self.backlogTable, Self.repairsTable])
+    var stored = StoredRecords(of: [Self.paymentsTable, Self.backlogTable, Self.repairsTable])
     var defaults = engine.defaults
     defaults.visit(&stored)
     var payments: [[UInt8]: [UInt8]] = [:]
     for (payer, amount) in state.payments {
       payments[AccountKey(payer.id).wireBytes + [payer.layer]] = StoredAmount(amount: Amount(amount)).wireBytes
     }
-    var lostHedges: [[UInt8]: [UInt8]] = [:]
-    for (id, lost) in state.lostHedges { lostHedges[AccountKey(id).wireBytes] = StoredHedges(lost: lost).wireBytes }
     var repairs: [[UInt8]: [UInt8]] = [:]
     for (id, records) in state.tearUps {
       for (underlying, record) in records { repairs[AccountKey(id).wireBytes + [underlying]] = record.wireBytes }
@@ -43,7 +36,6 @@ extension Model {
     return compare("bond", bonds, state.bonds) ?? compare(
       "pending smile", isPending, state.smiles.mapValues { $0.pending != nil })
       ?? compare("waterfall payment", stored.found[Self.paymentsTable] ?? [:], payments)
-      ?? compare("lost hedge", stored.found[Self.lostHedgesTable] ?? [:], lostHedges)
       ?? compare("repair", stored.found[Self.repairsTable] ?? [:], repairs)
       ?? compare("backlog of reviews", stored.found[Self.backlogTable] ?? [:], backlog)
   }
@@ -83,19 +75,4 @@ private struct StoredAmount: WireEncodable {
   let amount: Amount
 
   func encode(to writer: inout WireWriter) { writer.write(amount) }
-}
-
-private struct StoredHedges: WireEncodable {
-  let lost: Hedges
-
-  func encode(to writer: inout WireWriter) {
-    writer.write(UInt32(lost.riskless.count))
-    for series in lost.riskless { writer.write(FeedKey(series.underlying, series.expiry)) }
-    writer.write(UInt32(lost.margins.count))
-    for (underlying, amount) in lost.margins {
-      writer.write(underlying)
-      writer.write(Amount(amount))
-    }
-    writer.write(lost.lotsWhenPostponed)
-  }
 }

@@ -17,7 +17,7 @@ extension Model {
     for part in [
       totalsDifference, sealingDifference, moneyDifference, orderDifference, waitingDifference, marketDifference,
       defaultDifference, ownerDifference, custodyDifference, outageDifference, bystanderDifference,
-      smileNoticeDifference, carryDifference,
+      carryDifference,
     ] {
       if let difference = part(engine) { return difference }
     }
@@ -87,7 +87,7 @@ extension Model {
     engine.defaults.liquidations.forEach { key, _, record in
       liquidations[key.id] = Liquidation(
         stage: record.stage, found: record.found, acted: record.acted, turns: record.turns,
-        insolventTurns: record.insolventTurns, covered: record.covered, isAssessed: record.assessed)
+        insolventTurns: record.insolventTurns, covered: record.covered)
     }
     var shares: [AccountID: FundShare] = [:]
     engine.defaults.fundShares.forEach { key, _, record in
@@ -95,23 +95,8 @@ extension Model {
     }
     var backstops: [AccountID: Amount] = [:]
     engine.defaults.backstops.forEach { key, _, record in backstops[key.id] = record.limit }
-    var claims: [UInt64: Claim] = [:]
-    engine.defaults.claims.forEach { key, _, record in
-      claims[key.number] = Claim(account: record.account, amount: record.amount)
-    }
-    var closeOuts: [AccountID: CloseOut] = [:]
-    engine.defaults.closeOuts.forEach { key, _, record in
-      closeOuts[key.id] = CloseOut(
-        peakMargin: Int128(record.peakMargin), lastMargin: Int128(record.lastMargin),
-        slippage: Int128(record.slippage), rewards: Int128(record.rewards), isQueued: record.isQueued)
-    }
-    var reliefs: [AccountID: Relief] = [:]
-    engine.market.reliefs.table.forEach { key, _, record in
-      reliefs[key.id] = Relief(amount: Int128(record.amount), until: record.until)
-    }
     return compare("liquidation", liquidations, state.liquidations) ?? compare("share", shares, state.fundShares)
-      ?? compare("backstop", backstops, state.backstops) ?? compare("claim", claims, state.claims)
-      ?? compare("close-out", closeOuts, state.closeOuts) ?? compare("relief", reliefs, state.reliefs)
+      ?? compare("backstop", backstops, state.backstops)
   }
 
   private func ownerDifference(_ engine: ClearingHouse) -> String? {

@@ -14,7 +14,6 @@ struct Notice {
 extension Model {
   /// At the start of a block. Returns whether the margins have to be looked at.
   mutating func amendMarket() -> Bool {
-    guard protocolRules.governsMarket else { return false }
     var hasNewMargins = enactNotices()
     for (id, motion) in state.motions.sorted(by: { $0.key < $1.key }) where isDecided(motion) {
       guard case .market(let change) = motion.subject, change.correction == nil else { continue }
@@ -29,10 +28,8 @@ extension Model {
       state.motions[id] = nil
       if isValid { hasNewMargins = enact(change, id) || hasNewMargins } else { report(change, id, .refused) }
     }
-    if protocolRules.requiresSafeTerms {
-      let latest = state.timestamp + inForce.liquidation.grace
-      state.graces = state.graces.mapValues { min($0, latest) }
-    }
+    let latest = state.timestamp + inForce.liquidation.grace
+    state.graces = state.graces.mapValues { min($0, latest) }
     for case let key? in [inForce.custodian, inForce.listingAuthority, controls.manager]
     where state.accounts[AccountID(key)] == nil {
       state.open(AccountID(key))
@@ -130,11 +127,9 @@ extension Model {
 
   func isFund(_ id: AccountID) -> Bool { [SystemAccount.houseCapital.id, SystemAccount.insurance.id].contains(id) }
 
-  /// GAP-2, SAFE-1
+  /// SAFE-1
   private func isPermitted(_ setting: MarketSetting) -> Bool {
-    if setting.parameter?.section == .custody { return inForce.custody != nil || protocolRules.limitsLoneCustodian }
-    if setting.code >= 128 { return protocolRules.boundsGapLosses }
-    guard protocolRules.requiresSafeTerms, case .number(let value) = setting.value else { return true }
+    guard case .number(let value) = setting.value else { return true }
     switch setting.parameter?.name {
     case "governance.noticeSeconds": return value <= 7 * 86_400
     case "risk.priceRangePpm": return value / 4 >= 40_000
@@ -171,7 +166,6 @@ extension Model {
     case .payment(let amount, let payee):
       guard isFund(payee) || !isReserved(payee), state.accounts[payee] != nil else { return .unknownAccount }
       guard amount > 0, amount <= state.cash(SystemAccount.fees.id), hasRoom(payee) else { return .badAmount }
-      if !isFund(payee), !state.claims.isEmpty { return .fundLocked }
     }
     return nil
   }
@@ -194,7 +188,7 @@ extension Model {
         return equity + change / 1_000_000
       }
       let worst = inForce.underlyings.indices.reduce(0) { $0 + worstLoss(held, UInt8($1)) }
-      cases.append(state.floor == .absent || isCollateralised ? 0 : equity - worst)
+      cases.append(isCollateralised ? 0 : equity - worst)
       unpaid[owner(id)] = zip(unpaid[owner(id)] ?? cases.map { _ in 0 }, cases).map { $0 + max(0, -$1) }
     }
     return (0..<9).map { number in unpaid.values.map { $0[number] }.sorted(by: >).prefix(2).reduce(0, +) }.max() ?? 0

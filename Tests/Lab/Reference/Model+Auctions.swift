@@ -31,7 +31,7 @@ extension Model {
     _ id: InstrumentID, _ ofMark: Int64, _ ofIndex: Int64, _ ofVolatility: Int64
   ) -> (low: Price, high: Price)? {
     guard let (mark, width) = width(id, ofMark, ofIndex, ofVolatility) else { return nil }
-    guard checksSolvency, min(ofVolatility, ofIndex) > 0, [.call, .put].contains(Terms(id)?.kind) else {
+    guard min(ofVolatility, ofIndex) > 0, [.call, .put].contains(Terms(id)?.kind) else {
       return (mark - width, mark + width)
     }
     let move = Int128(index(underlying(id))) * Int128(ofIndex)
@@ -83,7 +83,7 @@ extension Model {
   /// AUCTION-1: in a cooldown, an order beyond the band that gives more than the mark goes when it is met. REDUCE-1: it
   /// always does for an ioc or fok exit.
   func yieldsBeyondBand(_ order: Order, to taker: Order) -> Bool {
-    let isImmediateExit = keepsOutcomes && taker.reduceOnly && [.ioc, .fok].contains(taker.timeInForce)
+    let isImmediateExit = taker.reduceOnly && [.ioc, .fok].contains(taker.timeInForce)
     guard isImmediateExit || isCoolingDown(order.instrument), let mark = value(of: order.instrument)?.mark else {
       return false
     }
@@ -168,7 +168,7 @@ extension Model {
       state.auctions[id] = nil
       state.instruments[id]?.state = .open
       state.emit(.stateChanged(id, .open))
-      if protocolRules.coolsDownAfterAuctions, auction.reason == .volatility {
+      if auction.reason == .volatility {
         state.cooldowns[id] = state.timestamp + parameter(.auctionCooldownFactor) * inForce.trading.volatilityAuction
       }
     }
@@ -236,9 +236,9 @@ extension Model {
         continue
       }
       // What the seller may not give the buyer may be unable to take less of.
-      let most = tradable(bid, min(bid.remaining, ask.remaining), at: price)
-      let lots = most > 0 ? tradable(ask, most, at: price) : 0
-      guard lots > 0, lots == most || tradable(bid, lots, at: price) == lots else { continue }
+      let most = tradable(bid, min(bid.remaining, ask.remaining))
+      let lots = most > 0 ? tradable(ask, most) : 0
+      guard lots > 0, lots == most || tradable(bid, lots) == lots else { continue }
       guard mayFill([bid.part(lots, at: price)], by: ask.part(lots, at: price), as: nil, isAuction: true) else {
         if state.takerFailure != nil { remove(ask, .margin) }
         continue

@@ -28,7 +28,7 @@ extension Model {
 
   /// The round that a series completes if a quorum has spoken of `round`. An expiry is never ahead of its index.
   mutating func roundBesideIndex(_ round: Round, of series: Series) -> Round? {
-    guard protocolRules.boundsBasisMoves, series.expiry > 0 else { return round }
+    guard series.expiry > 0 else { return round }
     let indexRound = state.feeds[Series(underlying: series.underlying)]?.round
     if let indexRound, indexRound >= round { return round }
     reach(basis: .waited)
@@ -37,7 +37,7 @@ extension Model {
 
   /// The record of an expiry with the forward that its marks use.
   mutating func bounded(_ reported: Feed, of series: Series) -> Feed {
-    guard protocolRules.boundsBasisMoves, series.expiry > 0,
+    guard series.expiry > 0,
       let latest = state.feeds[Series(underlying: series.underlying)]
     else { return reported }
     var index = latest.price

@@ -25,7 +25,6 @@ extension Model {
 
   /// After a block's rounds, for each expiry of the underlyings that have had one.
   mutating func keepSurfaces(of underlyings: Set<UnderlyingID>) {
-    guard protocolRules.carriesSurfaces else { return }
     for series in state.feeds.keys.sorted() where series.expiry > 0 && underlyings.contains(series.underlying) {
       guard let own = state.feeds[series], let index = state.feeds[Series(underlying: series.underlying)],
         index.marketTime < series.expiry
@@ -51,7 +50,6 @@ extension Model {
     }
     if let known = state.trustedSurfaces[series], known.forward == own.price, known.index != indexPrice {
       trusted.index = known.index
-      reach(carry: .forwardRepeated)
     }
     state.trustedSurfaces[series] = trusted
   }

@@ -190,9 +190,10 @@ extension Model {
 
   private mutating func pay(_ amount: Int128, _ payer: AccountID, _ debtor: AccountID, layer: UInt8) {
     let source = layer == 2 || layer == 5 ? SystemAccount.defaultFund.id : payer
-    var due = amount
-    payFor(debtor, amount, &due, layer, from: source)
-    if protectsBystanders, layer != 2 { state.payments[Payer(id: payer, layer: layer), default: 0] += amount }
+    state.move(Int64(amount), from: source, to: debtor)
+    if layer != 2 { state.liquidations[debtor]?.covered += Int64(amount) }
+    state.emit(.waterfall(debtor: debtor, layer: layer, payer: source, amount: Int64(amount)))
+    if layer != 2 { state.payments[Payer(id: payer, layer: layer), default: 0] += amount }
     if source != payer { changeShare(payer, by: -Int64(amount), isDefault: true) }
   }
 

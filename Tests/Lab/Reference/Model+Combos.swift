@@ -128,7 +128,7 @@ extension Model {
         if let stop = preventSelfTrade(&taker, own) { return stop }
         continue
       }
-      let lots = tradable(own, min(taker.remaining, own.remaining), at: own.price)
+      let lots = tradable(own, min(taker.remaining, own.remaining))
       guard lots > 0 else { continue }
       let legs = legs(taker.instrument)
       guard let prices = tradablePrices(legs, own.price) else {

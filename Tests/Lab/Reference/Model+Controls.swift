@@ -53,15 +53,6 @@ extension Model {
       && 2 * cover(held(by: firm.id), after: nil, scope: scope).maintenance > cover(firm).maintenance
   }
 
-  /// From version 5 a raise does not hold a liquidation back (HALT-11).
-  func isUnderUnconfirmedRaise(_ firm: Firm) -> Bool {
-    guard !protectsBystanders else { return false }
-    return firm.usable.contains { id in
-      let age = controls.begun[id.underlying]?[.margin].map { state.timestamp - $0 } ?? .max
-      return age < 61 * 60 * Self.second || measures(.margin, id.underlying).contains { $0.source == .riskManager }
-    }
-  }
-
   /// HALT-2
   mutating func changeMeasure(_ change: MeasureChange, signer: PublicKey) throws(Rejection) {
     let isAuthority = signer == inForce.listingAuthority

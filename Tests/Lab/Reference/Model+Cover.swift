@@ -14,20 +14,15 @@ struct Cover {
   var raise: Int128 = 0
   /// Of a fully collateralised account: its cash beyond W2 at the strikes, and the lots whose loss has no limit.
   var collateral: (spare: Int128, naked: Int128)?
-  let isInNotice: Bool
-  /// MARGIN-9: the maintenance margin still lacks the shapes of smiles.
-  let awaitsShapes: Bool
 
   var uncovered: Int128 { collateral.map { max(0, -$0.spare) + $0.naked * Int128(Model.maxPrice / 1_000) } ?? 0 }
-  /// STOP-9: W4 applies during the notice.
-  var standsOnCollateral: Bool { collateral != nil && (!isInNotice || uncovered == 0) }
-  var isBelowStop: Bool { standsOnCollateral ? uncovered > 0 : equity < stop }
+  var isBelowStop: Bool { collateral != nil ? uncovered > 0 : equity < stop }
   var isBelowMaintenance: Bool { shortfall(to: 1_000_000) > 0 }
   var debt: Int128 { isBelowStop ? max(0, -equity) : 0 }
 
   /// To so many millionths of the maintenance margin.
   func shortfall(to share: Int64) -> Int128 {
-    standsOnCollateral ? uncovered : max(0, (maintenance * Int128(share) + 999_999) / Model.million - equity)
+    collateral != nil ? uncovered : max(0, (maintenance * Int128(share) + 999_999) / Model.million - equity)
   }
 
   func paying(_ amount: Int128) -> Cover {
@@ -39,8 +34,7 @@ struct Cover {
 
   /// COVER-2
   func isNoWorse(than old: Cover) -> Bool {
-    (maintenance <= old.maintenance || awaitsShapes && initial - haircut <= old.initial - old.haircut)
-      && uncovered <= old.uncovered && initial - equity <= max(0, old.initial - old.equity)
+    maintenance <= old.maintenance && uncovered <= old.uncovered && initial - equity <= max(0, old.initial - old.equity)
       && initial - haircut - equity <= max(0, old.initial - old.haircut - old.equity)
       && [(maintenance, old.maintenance), (stop, old.stop)].allSatisfy { level, former in
         if equity >= level || equity >= old.equity && level <= former { return true }
@@ -57,12 +51,11 @@ struct Firm {
   /// No open step can change its equity.
   let isComplete: Bool
   var credit: Int128 = 0
-  /// CHARGE-5: from version 5, an open gain that has been realised repays nothing before its step has ended.
-  var lockedGain: Int128 = 0
+  /// CHARGE-5: an open gain that has been realised repays nothing before its step has ended.
+  let lockedGain: Int128
 }
 
 extension Model {
-  package var checksSolvency: Bool { state.stop != .absent }
 
   func mark(_ id: InstrumentID) -> Int128 { Int128(value(of: id)?.mark ?? 0) }
 
@@ -88,11 +81,10 @@ extension Model {
       held = filled(held, trade, trade.remaining)
       held.cash += Int128(trade.remaining) * feePerLot(trade.instrument.underlying)
     }
-    var cover = Cover(equity: equity(held), isInNotice: state.stop != .inForce, awaitsShapes: isUnderSmileNotice)
+    var cover = Cover(equity: equity(held))
     for underlying in Set((scope ?? Array(held.positions.keys)).map(\.underlying)) {
       let part = requirement(held, underlying)
-      var stop = (part.maintenance + 2) / 3
-      if !cover.isInNotice { stop = nearbyLoss(held, underlying, atLeast: stop) }
+      let stop = nearbyLoss(held, underlying, atLeast: (part.maintenance + 2) / 3)
       cover.initial += part.initial - part.raise
       if !held.isCollateralised { cover.raise += part.raise }
       cover.maintenance += max(part.maintenance, stop)
@@ -113,7 +105,6 @@ extension Model {
   /// The requirement as margin calls and readers see it.
   func statement(_ id: AccountID) -> Requirement {
     var result = requirement(portfolio(id))
-    guard checksSolvency else { return result }
     let cover = cover(held(by: id))
     let isCovered = cover.collateral != nil && cover.uncovered == 0
     (result.maintenance, result.stop) = isCovered ? (0, 0) : (cover.maintenance, cover.stop)
@@ -124,15 +115,13 @@ extension Model {
 
   func firm(_ id: AccountID) -> Firm {
     let (positions, open) = (state.positions[id] ?? [:], openGain(id) - max(0, deferred(id)))
-    // Before version 6, only an account without positions has realised anything.
-    let traded = keepsOutcomes || isFlat(id) ? state.tradingGains[id]?.values.reduce(0, +) ?? 0 : 0
+    let traded = state.tradingGains[id]?.values.reduce(0, +) ?? 0
     let realised = max(0, min(open, traded))
     let gain = open - realised
     let usable = positions.keys.filter { !isStepOpen($0) }.sorted()
     var firm = Firm(
       id: id, usable: usable, openGain: gain,
-      isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0)
-    if protectsBystanders { firm.lockedGain = realised }
+      isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0, lockedGain: realised)
     func excess(_ held: [InstrumentID: Position], _ price: Price) -> Int128 {
       held.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
     }

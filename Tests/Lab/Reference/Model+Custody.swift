@@ -65,7 +65,7 @@ extension Model {
       state.reversed[reference] = nil
       if amount > 0 { try receive(amount, account, reference) }
       if amount < 0 { try reverse(Deposit(account: account, amount: amount, reference: reference)) }
-      if amount >= 0, protocolRules.correctsBookings {
+      if amount >= 0 {
         state.deposits[reference] = DepositDone(account: account, amount: amount, height: state.height)
       }
       state.executed[source, default: []].insert(number)
@@ -95,13 +95,13 @@ extension Model {
   /// CUSTODY-5, CUSTODY-6: from when and until when it may be paid.
   mutating func payable(_ amount: Amount, _ owner: AccountID) throws(Rejection) -> (from: Timestamp, until: Timestamp) {
     guard let custody = inForce.custody else { return (state.timestamp, .max) }
-    let doublings = protocolRules.delaysWithdrawalsAcrossAccounts ? state.withdrawals.count / 10_000 : 0
+    let doublings = state.withdrawals.count / 10_000
     guard amount >> doublings >= custody.least else { throw Rejection(.tooSmall) }
     let own = state.requests.values.filter { $0.owner == owner && $0.time / Self.day == state.timestamp / Self.day }
       .reduce(Int128(amount)) { $0 + $1.amount }
     guard own <= Int128(custody.accountDaily) else { throw Rejection(.dailyLimit) }
     let waits = custody.delay > 0 && own >= Int128(custody.largeFrom)
-    if protocolRules.delaysWithdrawalsAcrossAccounts, custody.delay > 0, !waits {
+    if custody.delay > 0, !waits {
       guard amount <= custody.networkDaily else { throw Rejection(.dailyLimit) }
       let isInstant = isWithin(custody.networkDaily, amount, leftToday()) && useAllowance(amount, custody)
       let from = isInstant ? state.timestamp : state.timestamp + custody.delay
@@ -146,7 +146,7 @@ extension Model {
         continue
       }
       var from = state.timestamp
-      let isSmall = protocolRules.delaysWithdrawalsAcrossAccounts && pending.amount < custody.largeFrom
+      let isSmall = pending.amount < custody.largeFrom
       if isWithin(custody.networkDaily / (isSmall ? 1 : 2), pending.amount, leftToday()) {
         state.requests[number]?.authorised = state.timestamp
       } else {
@@ -159,7 +159,7 @@ extension Model {
 
   /// CUSTODY-9.
   mutating func postponeWithdrawals(past headerTime: Timestamp) {
-    guard let custody = inForce.custody, protocolRules.withdrawalsFollowHeaderTime else { return }
+    guard let custody = inForce.custody else { return }
     let time = min(headerTime, .max - 90 * Self.day - 1)
     for (number, pending) in state.withdrawals where state.requests[number]?.authorised == nil && pending.from <= time {
       state.withdrawals[number]?.from = time + 1

@@ -23,7 +23,7 @@ extension Model {
   }
 
   func isExit(_ order: PlaceOrder, by account: AccountID, isFired: Bool) -> Bool {
-    guard keepsOutcomes, order.reduceOnly, !order.postOnly, closable(order, by: account) > 0 else { return false }
+    guard order.reduceOnly, !order.postOnly, closable(order, by: account) > 0 else { return false }
     if isFired || order.timeInForce == .ioc || order.timeInForce == .fok { return true }
     guard let best = state.best(order.instrument, against: order.side) else { return false }
     return order.side == .buy ? order.price >= best.price : order.price <= best.price

@@ -1,7 +1,7 @@
 // The end of instruments: rules 26 to 28.
 
 import Clearing
-import Primitives
+package import Primitives
 
 extension Model {
   private func instruments(of series: Series, in wanted: [InstrumentState]) -> [InstrumentID] {
@@ -17,8 +17,8 @@ extension Model {
   /// CLOCK-2
   mutating func holdExpiries(since before: Timestamp) {
     let gap = state.timestamp - before
-    guard protocolRules.expiriesAwaitGrace, gap > 60 * Self.second else { return }
-    if gap > 70 * Self.second || !protocolRules.pausesPeriods {
+    guard gap > 60 * Self.second else { return }
+    if gap > 70 * Self.second {
       state.holds = state.holds.mapValues { $0.saturatingAdding(gap) }
     }
     for series in expired() where series.expiry > marketTime(before) {
@@ -75,7 +75,7 @@ extension Model {
     guard let first = points.first else { return (feed.price, 1, 0) }
     var start = first.marketTime
     // SETTLE-1
-    let least = (0..<30).count { !protocolRules.settlesWithinWindow || Int64($0) * genesis.clockRate < 30 }
+    let least = (0..<30).count { Int64($0) * genesis.clockRate < 30 }
     if points.count > least {
       start = max(start, min(series.expiry - 1_800 * Self.second, points[points.count - least].marketTime))
     }
@@ -94,9 +94,7 @@ extension Model {
 
   /// MARK-1: the settlement if every round until the expiry repeated the present index. Nil unless an earlier price counts in it.
   func expectation(_ series: Series) -> Expectation? {
-    guard protocolRules.marksFollowSettlementMean, let index = state.feeds[Series(underlying: series.underlying)] else {
-      return nil
-    }
+    guard let index = state.feeds[Series(underlying: series.underlying)] else { return nil }
     let (left, step): (Int64, Int64) = (series.expiry - index.marketTime, genesis.clockRate * Self.second)
     guard left > 0, left < 1_800 * Self.second else { return nil }
     // DOUBT-5: a round in doubt is not in the history.
@@ -118,6 +116,17 @@ extension Model {
     case .call: max(0, price - terms.strike) / 1_000
     case .put: max(0, terms.strike - price) / 1_000
     }
+  }
+
+  /// Whether an account's positions in an expiry pay the same at every price. The payoff bends only at the strikes, so those and
+  /// one price on either side of them tell.
+  package func isRiskless(_ holder: AccountID, in series: Series) -> Bool {
+    let held = (state.positions[holder] ?? [:]).filter { $0.key.series == series }
+    let strikes = held.keys.map(\.strike)
+    let payoffs = (strikes + [0, strikes.reduce(0, max) + 1_000]).map { price in
+      held.reduce(Int128(0)) { $0 + Int128($1.value.quantity) * Int128(payoff($1.key, price)) }
+    }
+    return Set(payoffs).count == 1
   }
 
   private mutating func settle(_ series: Series, _ ids: [InstrumentID], price: Price, observations: Int) {

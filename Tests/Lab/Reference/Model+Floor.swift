@@ -1,13 +1,7 @@
-// MARGIN-1 to MARGIN-5: the floor under both margins, the limit for long options, and the notice.
+// MARGIN-1 to MARGIN-3: the floor under both margins, which covers the losses between the scenarios.
 
 import Clearing
-import Governance
 import Primitives
-
-enum FloorStage: Equatable {
-  case absent, inForce
-  case announced(at: Timestamp)
-}
 
 /// Positions and open orders of one underlying.
 struct Floor {
@@ -86,34 +80,4 @@ extension Model {
     return line
   }
 
-  package var isUnderMarginNotice: Bool { state.floor != .absent && state.floor != .inForce }
-  package var isUnderStopNotice: Bool { state.stop != .absent && state.stop != .inForce }
-
-  /// STOP-9: recent debts beyond the funds are shared under the rules under which they arose.
-  private var isSharingLoss: Bool {
-    let recent = state.liquidations.filter { $0.value.found + 900 >= currentRound }
-    return recent.keys.reduce(Int128(0)) { $0 + max(0, -requirement(portfolio($1)).equity) } > funds
-  }
-
-  mutating func advanceNotice() {
-    state.floor = next(state.floor, protocolRules.marginsBetweenScenarios)
-    state.stop = next(state.stop, protocolRules.curesAtStopLevel && !checksSolvency && !isSharingLoss)
-  }
-
-  /// MARGIN-9: whether the risk and order rules of version 6 have begun.
-  package var keepsOutcomes: Bool { state.smileShapes != .absent }
-
-  /// MARGIN-9. Returns whether the notice has begun or ended.
-  mutating func advanceSmileNotice() -> Bool {
-    let before = state.smileShapes
-    state.smileShapes = next(before, protocolRules.marginsSmileShapes && protectsBystanders)
-    return state.smileShapes != before
-  }
-
-  private func next(_ stage: FloorStage, _ applies: Bool) -> FloorStage {
-    if case .announced(let time) = stage, state.timestamp - time >= parameter(.marginNoticeSeconds) * Self.second {
-      return .inForce
-    }
-    return stage == .absent && applies ? .announced(at: state.timestamp) : stage
-  }
 }

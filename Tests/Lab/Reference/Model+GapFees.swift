@@ -1,4 +1,4 @@
-// The gap allowance from version 6, which only fees can exceed: GAP-6.
+// The gap allowance, which only fees can exceed: GAP-6.
 
 import Clearing
 import Primitives
@@ -36,7 +36,8 @@ extension Model {
   }
 
   /// The first party that adds more than twice its fees to an exposure beyond the allowance, unless the others make up for it.
-  mutating func firstBeyondItsFees(of parties: [Party], fees: [Fees]) -> AccountID? {
+  mutating func beyondAllowance(_ parties: [Party], fees: [Fees] = []) -> AccountID? {
+    guard countsGaps else { return nil }
     let after = parties.map { party in
       var held = held(by: party.id)
       held.cash -= party.payment
@@ -65,7 +66,7 @@ extension Model {
       if after[place].losses.allSatisfy({ $0 <= after[place].equity }) { reach(.jointGapRefused) }
       return parties[place].id
     }
-    if judged.contains(where: { place in exceeded.contains { growth(place, $0) > 0 } }) { reach(.saferBeyondAllowance) }
+    if judged.contains(where: { place in exceeded.contains { growth(place, $0) > 0 } }) { reach(.feesBeyondAllowance) }
     return nil
   }
 }

@@ -136,7 +136,8 @@ extension Model {
     return sum
   }
 
-  package func requirement(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Requirement {
+  /// Without `hasFloor` it is what the scenarios alone give, with neither the floor nor the limit for long options.
+  package func requirement(_ portfolio: Portfolio, _ underlying: UnderlyingID, hasFloor: Bool = true) -> Requirement {
     let risk = inForce.risk
     let orders = portfolio.orders.filter { self.underlying($0.instrument) == underlying }
     let combos = portfolio.filledCombo.map { self.underlying($0.instrument) == underlying ? [$0] : [] } ?? []
@@ -161,8 +162,7 @@ extension Model {
     }
     let held = scenarios
     let between = betweenExpiries(netted, orders, underlying)
-    let shapesHeld = state.smileShapes == .inForce ? shapeLoss(netted, [], underlying) : 0
-    let worstHeld = max(-min(0, scenarios.min() ?? 0), between.loss, shapesHeld)
+    let worstHeld = max(-min(0, scenarios.min() ?? 0), between.loss, shapeLoss(netted, [], underlying))
     for order in orders {
       let value = value(of: order.instrument) ?? Valuation()
       let lots = Int128(order.lots)
@@ -185,36 +185,32 @@ extension Model {
     result.maintenance =
       up6(worstHeld * Int128(risk.maintenance)) + up6(shortCharge * Int128(risk.maintenanceShortOption))
       + (charge + 1) / 2 + (vegaCharge + 1) / 2
-    if state.floor != .absent, options.sag > 0 {
+    if hasFloor, options.sag > 0 {
       var floor = Floor(
         lines: combos.map { floorLine($0.instrument, $0.lots) }, sag: options.sag, expiring: options.expiring)
       for (id, position) in portfolio.positions where id.underlying == underlying {
         floor.lines.append(floorLine(id, position.quantity))
       }
-      if state.floor == .inForce {
-        let loss = floor.loss(scenarios: held, basis: between.loss) {
-          $0 * Int128(risk.maintenance) > result.maintenance * 1_000_000
-        }
-        result.maintenance = max(result.maintenance, up6(loss * Int128(risk.maintenance)))
+      let heldLoss = floor.loss(scenarios: held, basis: between.loss) {
+        $0 * Int128(risk.maintenance) > result.maintenance * 1_000_000
       }
+      result.maintenance = max(result.maintenance, up6(heldLoss * Int128(risk.maintenance)))
       floor.lines += orders.map { floorLine($0.instrument, $0.lots, price: $0.price) }
       let loss = floor.loss(scenarios: scenarios, basis: between.lossWithOrders) { $0 > result.initial }
       result.initial = max(result.initial, loss)
     }
-    if checksSolvency {
-      var coming = inForce
-      for notice in notices where notice.setting.changesMargin { _ = coming.take(notice.setting) }
-      let (range, next) = (priceRange(underlying), max(coming.risk.priceRange, coming.priceRanges[Int(underlying)]))
-      let gain: Int128 = orders.reduce(0) { $0 + max(0, edge($1)) }
-      let rises: [(Int128, Int64)] = [
-        (worst + gain, (next * 1_000_000 + range - 1) / range - 1_000_000),
-        (options.short * index, coming.risk.shortOption - risk.shortOption),
-        (up6(netDelta * index), coming.risk.delta - risk.delta), (between.vega, coming.risk.vega - risk.vega),
-      ]
-      for (amount, rate) in rises where rate > 0 { result.raise += up6(amount * Int128(rate)) }
-      result.raise += up6((result.initial + gain + result.raise) * Int128(marginRaisePpm(of: underlying)))
-    }
-    if state.floor != .absent, options.short == 0, !options.hasFutures {
+    var coming = inForce
+    for notice in notices where notice.setting.changesMargin { _ = coming.take(notice.setting) }
+    let (range, next) = (priceRange(underlying), max(coming.risk.priceRange, coming.priceRanges[Int(underlying)]))
+    let gain: Int128 = orders.reduce(0) { $0 + max(0, edge($1)) }
+    let rises: [(Int128, Int64)] = [
+      (worst + gain, (next * 1_000_000 + range - 1) / range - 1_000_000),
+      (options.short * index, coming.risk.shortOption - risk.shortOption),
+      (up6(netDelta * index), coming.risk.delta - risk.delta), (between.vega, coming.risk.vega - risk.vega),
+    ]
+    for (amount, rate) in rises where rate > 0 { result.raise += up6(amount * Int128(rate)) }
+    result.raise += up6((result.initial + gain + result.raise) * Int128(marginRaisePpm(of: underlying)))
+    if hasFloor, options.short == 0, !options.hasFutures {
       let most = orders.reduce(marked) { $0 + max(0, Int128($1.lots) * Int128($1.price / 1_000)) }
       result.initial = min(result.initial, most)
       result.raise = min(result.raise, most - result.initial)
@@ -365,10 +361,7 @@ extension Model {
       throw Rejection(.notReducing)
     }
     guard hasRoom(order.account) else { throw Rejection(.tooLarge) }
-    var isHedge: Bool {
-      guard checksSolvency else { return restoresHedge(order, order.quantity, beside: before) }
-      return marginFailure(party(order.account, .uncovered, fills: [order])) == nil
-    }
+    var isHedge: Bool { marginFailure(party(order.account, .uncovered, fills: [order])) == nil }
     if !isReducing {
       let more = order.quantity * contracts(order.instrument)
       guard gross(before) + more <= 1_000_000_000 else { throw Rejection(.tooLarge) }
@@ -379,9 +372,7 @@ extension Model {
     let margin = requirement(with)
     if margin.excess >= 0 || margin.baseExcess >= 0 && closesSpread(order, before) { return .covered }
     if isExit, !isHedge, isCoveredWithoutOrders(order) { return .covered }
-    guard checksSolvency ? isHedge : (isReducing || isHedge) && mayReduce(before, before, order, order.quantity) else {
-      throw Rejection(.insufficientMargin)
-    }
+    guard isHedge else { throw Rejection(.insufficientMargin) }
     return .uncovered
   }
 
@@ -393,19 +384,6 @@ extension Model {
     after.positions = after.positions.filter { $0.value.quantity != 0 }
     let (old, new) = (requirement(before), requirement(after))
     return new.maintenance <= old.maintenance && new.initial + cost(order) <= old.initial
-  }
-
-  /// Rule 24: from `before` to `after` with `lots` of the order filled, is the account no worse? At a price worse than
-  /// the mark the maintenance margin must be covered in full, or in no smaller part.
-  func mayReduce(_ before: Portfolio, _ after: Portfolio, _ order: Order, _ lots: Quantity) -> Bool {
-    guard let value = state.values[order.instrument] else { return false }
-    let (old, new) = (requirement(before), requirement(filled(after, order, lots)))
-    guard new.excess + new.haircut >= old.excess + old.haircut else { return false }
-    // DEFAULT-3.
-    if boundsDefaults, inForce.liquidation.isOn, new.equity < min(0, old.equity) { return false }
-    let gain = (Int128(value.mark) - Int128(order.price / 1_000)) * Int128(order.side == .buy ? lots : -lots)
-    if gain >= 0 || new.equity >= new.maintenance { return true }
-    return old.equity >= 0 && new.equity * old.maintenance >= old.equity * new.maintenance
   }
 
   /// With `lots` of the order filled at its price, for the taker's fee.
@@ -432,7 +410,7 @@ extension Model {
     let isDebtor = inForce.liquidation.isOn && account.cash < 0 && !isReserved(id)
     guard account.isCalled || isDebtor || !portfolio.positions.isEmpty || !portfolio.orders.isEmpty else { return }
     // Both levels of STOP-1 are at most the initial margin.
-    let mayBeClear = checksSolvency && !account.isCalled && state.liquidations[id] == nil
+    let mayBeClear = !account.isCalled && state.liquidations[id] == nil
     if mayBeClear, requirement(portfolio).baseExcess >= max(0, openGain(id)) { return }
     let requirement = statement(id)
     if !account.isCalled, requirement.equity < requirement.maintenance {
@@ -446,6 +424,6 @@ extension Model {
       state.accounts[id]?.isCalled = false
       state.emit(.marginRestored(account: id))
     }
-    if checksSolvency { review(id, requirement) } else { watch(id, requirement) }
+    review(id)
   }
 }

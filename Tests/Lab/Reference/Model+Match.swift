@@ -85,7 +85,7 @@ extension Model {
   }
 
   /// How many of the lots a resting order may trade by rules 11, 24 and Q2. One that may trade none has gone.
-  package mutating func tradable(_ maker: Order, _ most: Quantity, at price: Price) -> Quantity {
+  package mutating func tradable(_ maker: Order, _ most: Quantity) -> Quantity {
     var lots = most
     if maker.reduceOnly || isRestricted(maker.instrument.underlying) {
       lots = min(lots, closable(maker))
@@ -99,7 +99,7 @@ extension Model {
       withdrawQuotes(maker)
       return 0
     }
-    guard hasRoom(maker.account), checksSolvency || mayFill(maker, lots, at: price) else {
+    guard hasRoom(maker.account) else {
       remove(maker, .margin)
       return 0
     }
@@ -115,33 +115,18 @@ extension Model {
 
   func isCovered(_ account: AccountID) -> Bool { requirement(portfolio(account)).excess >= 0 }
 
-  /// Rule 24: the owner is covered, or the fill makes the position smaller and the account no worse.
-  private func mayFill(_ maker: Order, _ lots: Quantity, at price: Price) -> Bool {
-    if isCovered(maker.account) { return true }
-    let before = portfolio(maker.account)
-    var after = before
-    after.orders.removeAll { $0.id == maker.id }
-    var rest = maker
-    rest.remaining -= lots
-    if rest.remaining > 0 { after.orders.append(rest) }
-    var fill = maker
-    fill.price = price
-    guard closable(maker) >= lots || restoresHedge(fill, lots, beside: after) else { return false }
-    return mayReduce(before, after, fill, lots)
-  }
-
   /// Returns the lots that traded. If none did, the maker's order has gone or the taker has failed.
   mutating func meet(_ taker: inout Order, _ maker: Order, upTo most: Quantity, at price: Price, as role: Party.Role)
     -> Quantity
   {
-    let lots = tradable(maker, most, at: price)
+    let lots = tradable(maker, most)
     guard lots > 0, mayFill([maker.part(lots, at: price)], by: taker.part(lots, at: price), as: role) else { return 0 }
     takeFromBook(maker, lots)
     let trade = exchange(
       Deal(
         instrument: maker.instrument, price: price, lots: lots, side: taker.side, taker: taker.account,
         maker: maker.account, takerOrder: taker.id, makerOrder: maker.id,
-        waivesTakerFee: role == .forced && protectsBystanders))
+        waivesTakerFee: role == .forced))
     taker.remaining -= lots
     state.emit(.trade(trade))
     state.outcome.fills.append(report(trade))

@@ -26,7 +26,7 @@ extension Model {
     if state.accounts[account] == nil {
       guard state.accounts.count < 4_000_000 else { throw Rejection(.limitReached) }
       state.open(account)
-      if protocolRules.reversesDeposits { state.credits[account] = [] }
+      state.credits[account] = []
     }
     state.credits[account]?.append(Deposit(account: account, amount: amount, reference: reference))
     if state.credits[account]?.count == 17 { state.credits[account]?.removeFirst() }
@@ -101,7 +101,7 @@ extension Model {
 
   mutating func transfer(_ amount: Amount, _ to: AccountID, _ account: AccountID) throws(Rejection) {
     try requireFree(amount, account, .cashTransfer, isTopUp: !mayPayOut(portfolio(to)))
-    guard !isReserved(to) || protocolRules.governsMarket && isFund(to), state.accounts[to] != nil else {
+    guard !isReserved(to) || isFund(to), state.accounts[to] != nil else {
       throw Rejection(.unknownAccount)
     }
     guard to != account else { throw Rejection(.sameAccount) }
@@ -126,7 +126,7 @@ extension Model {
     portfolio.cash -= Int128(amount)
     try requireReserve(of: portfolio)
     try requireAddOn(of: portfolio, path)
-    if checksSolvency { try require([party(account, .covered, payment: amount)]) }
+    try require([party(account, .covered, payment: amount)])
   }
 
   /// DOUBT-2

@@ -72,9 +72,6 @@ extension Model {
       use.quantity <= Self.maxQuantity / weight
     else { throw Rejection(.badQuantity) }
     for party in [taker, quote.maker] {
-      if !checksSolvency, state.accounts[party]?.isCalled == true, state.reliefs[party] == nil {
-        throw Rejection(.marginCall)
-      }
       guard gross(portfolio(party)) + use.quantity * weight <= 1_000_000_000, hasRoom(party), houseHasRoom else {
         throw Rejection(.tooLarge)
       }

@@ -257,7 +257,7 @@ extension Model {
       label: old.label, display: min(old.display, amend.quantity))
     let placed = try submit(
       order, id: old.id, account, placed: old.placed, old.isQuote, path: path, replacing: old.remaining)
-    if protocolRules.amendsToTotal { state.orders[old.id]?.quantity += filled }
+    state.orders[old.id]?.quantity += filled
     report(order, placed, place)
   }
 

@@ -32,7 +32,6 @@ extension Model {
 
   /// An index round has completed.
   mutating func recordRound(_ round: Round, of underlying: UnderlyingID) {
-    guard protocolRules.chargesForOutages else { return }
     guard var log = state.outages[underlying] else {
       let nextAt: Timestamp = state.timestamp + 86_400 * Self.second
       state.outages[underlying] = OutageLog(round: round, nextAt: nextAt, range: priceRange(underlying))

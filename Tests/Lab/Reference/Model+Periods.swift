@@ -8,27 +8,21 @@ extension Model {
   func outage(before block: BlockInput) -> (periods: Timestamp, notices: Timestamp) {
     guard block.detectsOutages else { return (0, 0) }
     let gap = time(of: block) - state.timestamp
-    let hasPrices = state.feeds.contains { $0.key.expiry == 0 && state.timestamp - $0.value.time <= 10 * Self.second }
-    let isIdle = protocolRules.pausesPeriods && !hasPrices
+    let isIdle = !state.feeds.contains { $0.key.expiry == 0 && state.timestamp - $0.value.time <= 10 * Self.second }
     let lost = isIdle && gap <= 70 * Self.second ? 0 : max(0, gap - 2 * Self.second)
     return (lost, isIdle && state.positions.values.contains { !$0.isEmpty } ? gap : lost)
   }
 
   mutating func prolongNotices(by outage: Timestamp) {
-    guard protocolRules.pausesPeriods else { return }
     for place in notices.indices { notices[place].from += outage }
-    if case .announced(let time) = state.floor { state.floor = .announced(at: time + outage) }
-    if case .announced(let time) = state.stop { state.stop = .announced(at: time + outage) }
-    if case .announced(let time) = state.smileShapes { state.smileShapes = .announced(at: time + outage) }
     for (id, log) in state.outages where log.announced > log.rate { state.outages[id]?.nextAt += outage }
     let skipped = marketTime(state.timestamp) - marketTime(state.timestamp - outage)
     for (id, range) in state.ranges where range.next > range.now { state.ranges[id]?.time += skipped }
   }
 
   mutating func prolongPeriods(by outage: Timestamp, since before: Timestamp) {
-    guard protocolRules.pausesPeriods, outage > 0 else { return }
+    guard outage > 0 else { return }
     func later(_ end: Timestamp) -> Timestamp { end > before ? end.saturatingAdding(outage) : end }
-    for (id, relief) in state.reliefs { state.reliefs[id]?.until = later(relief.until) }
     for (id, auction) in state.auctions { state.auctions[id]?.until = later(auction.until) }
     state.cooldowns = state.cooldowns.mapValues(later)
     if state.instantOutflow != (0, 0) { state.instantOutflow.time += outage }

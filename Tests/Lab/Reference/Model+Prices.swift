@@ -70,7 +70,7 @@ extension Model {
     } else {
       feed.volatilities = (0..<9).map { pillar in median(fresh.map { $0.volatilities[pillar] }) }
     }
-    feed.confidence = confidence(fresh, feed, around: protocolRules.pricesCheapCoins ? middle : feed.price)
+    feed.confidence = confidence(fresh, feed, around: middle)
     // HALT-12: only a quorum's doubt keeps a round out of the settlement price.
     let doubters = series.expiry == 0 ? doubters(of: series.underlying) : []
     if series.expiry == 0, !isInDoubt(feed), !doubters.contains(.quorum) {
@@ -148,20 +148,18 @@ extension Model {
     feed.time - (feed.confidence < 550_000 ? 3 * Self.second + 1 : 0)
   }
 
-  /// DOUBT-1. Before version 3, doubt is only a greater age.
-  func isInDoubt(_ feed: Feed) -> Bool { protocolRules.separatesDoubtFromAge && feed.confidence < 550_000 }
+  /// DOUBT-1
+  func isInDoubt(_ feed: Feed) -> Bool { feed.confidence < 550_000 }
 
   package func isInDoubt(_ id: InstrumentID) -> Bool {
     guard let terms = Terms(id), let index = state.feeds[Series(underlying: terms.underlying)] else { return false }
     return isInDoubt(index) || state.feeds[terms.series].map(isInDoubt) == true
-      || protocolRules.separatesDoubtFromAge && terms.expiry <= index.marketTime
+      || terms.expiry <= index.marketTime
   }
-
-  func holdsDoubt(_ account: AccountID) -> Bool { (state.positions[account] ?? [:]).keys.contains { isInDoubt($0) } }
 
   /// DOUBT-2
   package func isInGrace(_ underlying: UnderlyingID) -> Bool {
-    protocolRules.separatesDoubtFromAge && state.graces[underlying] ?? .min > state.timestamp
+    state.graces[underlying] ?? .min > state.timestamp
   }
 
   /// Of an even number the lower of the two in the middle.
@@ -179,12 +177,11 @@ extension Model {
         let feed = state.feeds[terms.series] ?? state.feeds[Series(underlying: terms.underlying)]
       else { continue }
       var source = Source(
-        feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series],
-        isSmooth: protocolRules.repairsSurfaces)
+        feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series])
       if let smile = state.smiles[terms.series] { source.feed.volatilities = smile.volatilities }
       let isPast = state.feeds[Series(underlying: terms.underlying)]?.marketTime ?? .min >= terms.expiry
-      if checksSolvency { source.movingShare = isPast ? 0 : source.expectation?.exact }
-      if keepsOutcomes { source.gapIndex = state.feeds[Series(underlying: terms.underlying)]?.price }
+      source.movingShare = isPast ? 0 : source.expectation?.exact
+      source.gapIndex = state.feeds[Series(underlying: terms.underlying)]?.price
       if state.sources[id] == source { continue }
       let outlook = outlooks[terms.series] ?? Outlook(source, expiry: terms.expiry, risk: inForce.risk)
       outlooks[terms.series] = outlook

@@ -36,10 +36,8 @@ extension Model {
           instrument: quote.instrument, side: .sell, quantity: quote.askQuantity, price: quote.askPrice, postOnly: true),
       ]
       // QUOTE-1
-      for group in protocolRules.replacesQuotesTogether ? [sides] : sides.map({ [$0] }) {
-        let former = group.map { makeWay(for: $0, account) }
-        for (new, old) in zip(group, former) { setQuote(new, after: old, place, account) }
-      }
+      let former = sides.map { makeWay(for: $0, account) }
+      for (new, old) in zip(sides, former) { setQuote(new, after: old, place, account) }
     }
   }
 
@@ -55,7 +53,7 @@ extension Model {
       if new.quantity < old.remaining { shrink(old, to: new.quantity) }
       return old
     }
-    guard new.quantity != 0, protocolRules.replacesQuotesTogether else {
+    guard new.quantity != 0 else {
       remove(old, .requested)
       return nil
     }

@@ -43,7 +43,6 @@ extension Model {
   /// Gives each account with negative equity its waiting withdrawals back, the newest first, and then its bond, until it
   /// has 1 % of its maintenance margin.
   mutating func recallMoneyOfDebtors() {
-    guard protectsBystanders else { return }
     let debtors = state.positions.keys.filter { stepEquity($0) < 0 }
     func missing(_ id: AccountID) -> Int128 {
       debtors.contains(id) ? cover(held(by: id)).maintenance / 100 - stepEquity(id) : 0

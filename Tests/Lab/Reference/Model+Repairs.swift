@@ -132,7 +132,7 @@ extension Model {
   /// STOP-6: whether a holder is asked last for these signed lots of its own.
   func wouldWait(_ holder: AccountID, losing quantity: Quantity, of id: InstrumentID) -> Bool {
     let now = lots((holder, id.underlying))
-    guard keepsOutcomes, !now.keys.allSatisfy(isTrusted) else { return false }
+    guard !now.keys.allSatisfy(isTrusted) else { return false }
     return excesses(over: losses(now, []), [])(plus(now, [id: -quantity])).count > 0
   }
 
@@ -140,7 +140,6 @@ extension Model {
 
   /// Records what a holder has lost in a turn, and returns whether it needs a repair.
   mutating func noteTearUps(of lost: Lots, from holder: AccountID) -> Bool {
-    guard keepsOutcomes else { return false }
     var needsRepair = false
     for underlying in Set(lost.keys.map(\.underlying)) {
       let place = (holder, underlying)
@@ -200,7 +199,7 @@ extension Model {
       if !self[place].former.isEmpty { reach(.repairWaits) }
       if !self[place].former.isEmpty, lots(place).keys.contains(where: isCarriedOption) { reach(carry: .hedgeLeftOpen) }
       guard state.nextEvent > firstEvent else { continue }
-      queues.unwindings[holder, default: 0] += 1
+      queues.repaired.insert(holder)
       _ = isHit(holder, wasInBreach: wasInBreach)
       if state.liquidations[holder]?.stage ?? .warned == .warned { state.emit(.liquidationEnded(account: holder)) }
     }

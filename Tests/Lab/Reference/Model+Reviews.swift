@@ -1,4 +1,4 @@
-// Which accounts a block reviews: rule 25 and, from version 5, WATCH-2 to WATCH-4.
+// Which accounts a block reviews: rule 25 and WATCH-2 to WATCH-4.
 
 import Clearing
 import Primitives
@@ -13,17 +13,13 @@ extension Model {
   /// In a block with new prices, or in one that finds a backlog.
   mutating func reviewAccounts(in block: BlockInput, after elapsed: Timestamp, hasNewPrices: Bool) {
     let all = inOrder(state.accounts.keys)
-    guard protectsBystanders else {
-      for id in all { checkMargin(id) }
-      return
-    }
     earlierPrices = hasNewPrices ? nil : state.backlog?.priced
     defer { earlierPrices = nil }
 
     var chosen: Set<AccountID> = []
     var waiting: [AccountID] = []
     for id in all {
-      if owesWaterfall(id) || state.reliefs[id] != nil {
+      if owesWaterfall(id) {
         if hasNewPrices { chosen.insert(id) }
       } else if case let review = tryReview(id), review.changes {
         let cannotWait = hasNewPrices && cover(firm(id)).isBelowStop || review.releases && sends(id, in: block)
@@ -80,11 +76,9 @@ extension Model {
 
   /// Equity in thousandths of the maintenance margin that the scenarios alone give.
   private func rank(_ id: AccountID) -> Int128 {
-    var plain = self
-    plain.state.floor = .absent
     let positions = held(by: id)
     let margin = inForce.underlyings.indices.reduce(Int128(0)) {
-      $0 + plain.requirement(positions, UnderlyingID($1)).maintenance
+      $0 + requirement(positions, UnderlyingID($1), hasFloor: false).maintenance
     }
     if state.liquidations[id]?.stage == .warned, equity(positions) >= margin { return 0 }
     return min(1_000_000, max(0, equity(positions)) * 1_000 / max(1, margin))

@@ -1,4 +1,4 @@
-// Forced sales from version 4, to the book, the backstop or a bidder: STOP-4, STOP-5, STOP-7 and STOP-11.
+// Forced sales to the book, the backstop or a bidder: STOP-4, STOP-5, STOP-7 and STOP-11.
 
 import Clearing
 import Primitives
@@ -6,7 +6,7 @@ import Primitives
 /// One account's sale in one turn.
 struct Sale {
   enum Cause: Equatable {
-    case gradual, stop, victim, matching
+    case gradual, stop, victim
     case debt(Int128)
   }
 
@@ -18,8 +18,6 @@ struct Sale {
   let limit: Int128
   var spent: Int128 = 0
   var gained: Int128 = 0
-  /// STOP-13: every leg that lowers the margin is useful, however much equity there is.
-  var lowersAllMargin: Bool = false
   /// STOP-16: what the repairs' limit has left for a victim whose repair waits.
   var costMax: Int128 = .max
 
@@ -35,13 +33,6 @@ extension Model {
 
   private func size(_ id: InstrumentID, _ sale: Sale) -> Quantity { abs(state.position(sale.firm.id, id).quantity) }
 
-  private func shortfall(_ sale: Sale, _ cover: Cover) -> Int128 {
-    sale.lowersAllMargin ? cover.maintenance : shortfall(sale.firm, cover)
-  }
-
-  /// Against the mark, and before version 5 with the taker's fee (STOP-11).
-  private func forcedCost(_ fill: Order) -> Int128 { protectsBystanders ? -edge(fill) : cost(fill) }
-
   /// STOP-4, STOP-11
   func sale(_ firm: Firm, _ cause: Sale.Cause, costMax: Int128 = .max) -> Sale {
     let margin = cover(firm).maintenance
@@ -49,21 +40,18 @@ extension Model {
       switch cause {
       case .gradual, .stop: min(means(firm), margin * Int128(min(300_000, rules.discountEnd)) / Self.million)
       case .victim: min(means(firm), margin / 100, costMax)
-      case .matching: 0
       case .debt(let debt):
-        min(max(debt, protectsBystanders ? margin / 100 : 0), margin / 10, max(0, Int128(funds) - state.recovered))
+        min(max(debt, margin / 100), margin / 10, max(0, Int128(funds) - state.recovered))
       }
     let rising = margin * discount(after: state.liquidations[firm.id]?.turns ?? 0) / Self.million
-    var offer = cause == .gradual ? min(limit, rising) : limit
-    // HALT-8
-    if isUnderUnconfirmedRaise(firm) { offer = min(offer, margin * discount(after: 0) / Self.million) }
+    let offer = cause == .gradual ? min(limit, rising) : limit
     return Sale(firm: firm, cause: cause, margin: margin, offer: offer, limit: limit, costMax: costMax)
   }
 
   /// The share of every position, in millionths, whose transfer for its part of `whole` ends the shortfall.
   private func curingShare(_ sale: Sale, paying whole: Int128) -> Int128 {
     let now = cover(sale.firm)
-    let (missing, kept) = (shortfall(sale, now), now.equity - sale.part(of: whole, freeing: now.maintenance))
+    let (missing, kept) = (shortfall(sale.firm, now), now.equity - sale.part(of: whole, freeing: now.maintenance))
     guard kept > 0, !owesWaterfall(sale.firm.id) else { return Self.million }
     return (missing * Self.million + missing + kept - 1) / (missing + kept)
   }
@@ -84,13 +72,13 @@ extension Model {
   {
     let order = closing(lots, of: id, sale.firm.id).part(lots, at: price)
     let after = lots == 0 ? now : cover(sale.firm, after: order)
-    guard let price else { return (shortfall(sale, after), 0) }
-    let (freed, cost) = (now.maintenance - after.maintenance, forcedCost(order))
+    guard let price else { return (shortfall(sale.firm, after), 0) }
+    let (freed, cost) = (now.maintenance - after.maintenance, -edge(order))
     guard freed >= 0, cost <= sale.part(of: sale.offer, freeing: freed) else { return nil }
     var fee = liquidationFee(id, Int128(lots), premium: Int128(price / 1_000) * Int128(lots))
     fee = min(fee, sale.part(of: sale.limit, freeing: freed) - max(0, cost))
     if ![.gradual, .stop].contains(sale.cause) || !hasRoom(SystemAccount.insurance.id) { fee = 0 }
-    return (shortfall(sale, after.paying(cost + fee)), fee)
+    return (shortfall(sale.firm, after.paying(cost + fee)), fee)
   }
 
   /// The most lots of which the last still lowers the shortfall.
@@ -116,16 +104,16 @@ extension Model {
   func usefulLegs(_ sale: Sale, onBook: Bool) -> [InstrumentID] {
     let now = cover(sale.firm)
     var legs: [(change: Int128, id: InstrumentID)] = []
-    for id in closable(sale.firm) where size(id, sale) > 0 && shortfall(sale, now) > 0 {
+    for id in closable(sale.firm) where size(id, sale) > 0 && shortfall(sale.firm, now) > 0 {
       let price = onBook ? bestFill(id, sale)?.price : nil
       guard price != nil || !onBook, let after = outcome(lot(id), of: id, at: price, sale, from: now) else { continue }
-      let change = after.shortfall - shortfall(sale, now)
+      let change = after.shortfall - shortfall(sale.firm, now)
       if change < 0 { legs.append((change / Int128(lot(id)), id)) }
     }
     return legs.sorted { $0 < $1 }.map(\.id)
   }
 
-  /// What the best order would close, within the band and in an auction at no more than the mark and any fee.
+  /// What the best order would close, within the band and in an auction at no more than the mark.
   private func bestFill(_ id: InstrumentID, _ sale: Sale) -> Order? {
     bestFill(for: closing(size(id, sale), of: id, sale.firm.id), isUrgent: sale.cause != .gradual)
   }
@@ -139,7 +127,7 @@ extension Model {
     else { return nil }
     let (sign, width) = (best.lots.signum(), bandWidth(id) ?? Self.maxPrice)
     var gain = min(sign * (best.price - order.price), width / 1_000 * 1_000)
-    if phase == .auction { gain = min(gain, protectsBystanders ? 0 : Price(feePerLot(id.underlying)) * 1_000) }
+    if phase == .auction { gain = min(gain, 0) }
     let least = isRestricted(id.underlying) ? 0 : -width
     return gain < least ? nil : order.part(min(order.remaining, best.shown), at: order.price + sign * gain)
   }
@@ -155,8 +143,8 @@ extension Model {
       return 0
     }
     let lots = meet(&taker, maker, upTo: fill.remaining, at: fill.price, as: .forced)
-    sale.spent += max(0, forcedCost(fill.part(lots)))
-    sale.gained -= min(0, forcedCost(fill.part(lots)))
+    sale.spent += max(0, -edge(fill.part(lots)))
+    sale.gained += max(0, edge(fill.part(lots)))
     return lots
   }
 
@@ -200,7 +188,7 @@ extension Model {
     let before = (state: state, sale: sale, package: package, margin: cover(firm).maintenance)
     for (index, id) in firm.usable.enumerated() {
       while package[index].lots > 0, let best = bestFill(id, sale),
-        forcedCost(best.part(1)) * risk <= allowed * risks[index]
+        -edge(best.part(1)) * risk <= allowed * risks[index]
       {
         package[index].lots -= force(best.part(min(package[index].lots, best.remaining)), &sale)
       }
@@ -216,7 +204,7 @@ extension Model {
   mutating func sellLast(_ lots: Quantity, of id: InstrumentID, _ sale: inout Sale) -> Quantity {
     var left = lots
     while left > 0, let best = bestFill(id, sale) {
-      let own = self.sale(sale.firm, [.victim, .matching].contains(sale.cause) ? sale.cause : .stop)
+      let own = self.sale(sale.firm, sale.cause == .victim ? .victim : .stop)
       let funded: Sale? = if case .debt = sale.cause { sale } else { nil }
       let rate = sale.cause == .victim ? 10_000 : min(300_000, rules.discountEnd)
       let ceiling = min(sale.margin * Int128(rate) / Self.million, sale.costMax)
@@ -225,7 +213,7 @@ extension Model {
         let fill = best.part($0 * lot(id))
         let freed = max(0, margin - cover(own.firm, after: fill).maintenance)
         let budget = funded.map { $0.part(of: $0.offer, freeing: freed) } ?? 0
-        return forcedCost(fill) <= max(budget, min(unspent, own.part(of: own.offer, freeing: freed)))
+        return -edge(fill) <= max(budget, min(unspent, own.part(of: own.offer, freeing: freed)))
       }
       guard steps > 0 else { break }
       left -= force(best.part(steps * lot(id)), &sale)

@@ -24,7 +24,7 @@ package struct Seals {
 }
 
 extension Model {
-  private var isSealingOn: Bool { protocolRules.allowsSealedOrders && parameter(.sealing) == 1 }
+  private var isSealingOn: Bool { parameter(.sealing) == 1 }
 
   // MARK: SEAL-5
 
@@ -62,7 +62,6 @@ extension Model {
   private mutating func requireFee(_ fee: Amount, _ account: AccountID) throws(Rejection) {
     guard fee > 0 else { return }
     guard fee <= state.cash(account) else { throw Rejection(.insufficientMargin) }
-    guard protocolRules.paysDutiesWithoutPrices else { return try requireFree(fee, account, .cashTransfer) }
     // DUTY-1, CHARGE-2
     guard !owesWaterfall(account) else { throw Rejection(.insufficientMargin) }
     if let code = marginFailure(party(account, .covered, payment: fee), withRaise: false) { throw Rejection(code) }

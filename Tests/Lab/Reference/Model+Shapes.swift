@@ -4,9 +4,8 @@ import Clearing
 import Primitives
 
 extension Model {
-  /// Tries each knot of each expiry both ways, with the orders that lose by that. It is zero before version 6.
+  /// Tries each knot of each expiry both ways, with the orders that lose by that.
   func shapeLoss(_ portfolio: Portfolio, _ orders: [Order], _ underlying: UnderlyingID) -> Int128 {
-    guard keepsOutcomes else { return 0 }
     let held = portfolio.positions.filter { $0.key.underlying == underlying }.map { knotGains($1.quantity, of: $0) }
     let open = orders.map { knotGains($0.lots, of: $0.instrument) }
     var loss: Int128 = orders.reduce(0) { $0 - min(0, edge($1)) }
@@ -38,5 +37,4 @@ extension Model {
     return gains
   }
 
-  package var isUnderSmileNotice: Bool { state.smileShapes != .absent && state.smileShapes != .inForce }
 }

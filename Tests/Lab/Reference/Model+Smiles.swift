@@ -1,7 +1,6 @@
 // Jumps of a smile, which wait for a second round: SURF-4.
 //
-// The model repairs no smile. So a market that checks its surfaces can be compared only from version 2, and on smiles without
-// arbitrage.
+// The model repairs no smile. So a market that checks its surfaces can be compared only on smiles without arbitrage.
 
 package import Clearing
 import Primitives

@@ -22,22 +22,17 @@ struct Party {
 struct GapRisk {
   var equity: Int128
   var losses: [Int128]
-  /// GAP-5: the losses while every expiry is still there.
-  var presentLosses: [Int128]
-  /// GAP-4: the underlyings share the equity in proportion to their worst losses.
-  let isJoint: Bool
-  /// From version 6, by underlying: the most that a fall and the opposite rise cost together.
+  /// By underlying: the most that a fall and the opposite rise cost together.
   var twoWayLosses: [Int: Int128] = [:]
 
+  /// GAP-4: the underlyings share the equity in proportion to their worst losses.
   func debt(_ gap: Int) -> Int128 {
     var share = max(0, equity)
-    if isJoint, worst(gap / 2) > 0 { share = share * worst(gap / 2) / (0..<losses.count / 2).map(worst).reduce(0, +) }
+    if worst(gap / 2) > 0 { share = share * worst(gap / 2) / (0..<losses.count / 2).map(worst).reduce(0, +) }
     return max(0, losses[gap] - share, twoWayLosses[gap / 2, default: 0] - 2 * share)
   }
 
   func worst(_ underlying: Int) -> Int128 { max(losses[2 * underlying], losses[2 * underlying + 1]) }
-  /// GAP-3: what closing everything may cost.
-  var spread: Int128 { (0..<losses.count / 2).map(worst).reduce(0, +) * 3 / 100 }
 }
 
 extension Order {
@@ -52,12 +47,12 @@ extension Order {
 extension Model {
   typealias Failure = (id: AccountID, code: RejectionCode)
 
-  var countsGaps: Bool { checksSolvency && inForce.liquidation.isOn }
+  var countsGaps: Bool { inForce.liquidation.isOn }
 
   /// Without a role, it is judged by whether it covers its initial margin now.
   func party(_ id: AccountID, _ role: Party.Role? = nil, fills: [Order] = [], payment: Amount = 0) -> Party {
     Party(
-      id: id, role: role ?? (!checksSolvency || isCovered(id) ? .covered : .uncovered), before: held(by: id),
+      id: id, role: role ?? (isCovered(id) ? .covered : .uncovered), before: held(by: id),
       openGain: openGain(id), fills: fills, payment: Int128(payment))
   }
 
@@ -70,7 +65,6 @@ extension Model {
     return beyondAllowance(parties, fees: fees).map { ($0, .insufficientMargin) }
   }
 
-  /// Before version 4 this asks for the initial margin alone.
   mutating func require(_ parties: [Party], fees: [Fees] = []) throws(Rejection) {
     if let failure = failure(parties, fees: fees) { throw Rejection(failure.code) }
   }
@@ -79,7 +73,6 @@ extension Model {
   /// failure is left in `state.takerFailure`.
   mutating func mayFill(_ makers: [Order], by taker: Order, as role: Party.Role?, isAuction: Bool = false) -> Bool {
     state.takerFailure = nil
-    guard checksSolvency else { return true }
     var parties: [Party] = []
     for id in makers.map(\.account) where !parties.contains(where: { $0.id == id }) {
       let coversBase = role == .forced && requirement(portfolio(id)).baseExcess >= 0
@@ -113,7 +106,7 @@ extension Model {
       return party.fills.allSatisfy { fill in
         var with = portfolio(party.id)
         with.orders.append(fill)
-        let closes = keepsOutcomes && party.fills.count == 1 && fill.remaining <= closable(fill)
+        let closes = party.fills.count == 1 && fill.remaining <= closable(fill)
         return excess(with) >= gain || (closes && isCoveredWithoutOrders(fill))
       }
     }
@@ -145,7 +138,7 @@ extension Model {
       if withRaise { (old.initial, new.initial) = (old.initial + old.raise, new.initial + new.raise) }
       return new.isNoWorse(than: old)
     }
-    if keepsOutcomes, gain < party.openGain, !isNoWorse(reserving: 0, formerly: 0) { return code }
+    if gain < party.openGain, !isNoWorse(reserving: 0, formerly: 0) { return code }
     return isNoWorse(reserving: gain, formerly: party.openGain) ? nil : code
   }
 
@@ -154,7 +147,7 @@ extension Model {
   /// The fills count at their prices, without fees.
   func gapRisk(_ held: Portfolio, fills: [Order] = []) -> GapRisk {
     let none = [Int128](repeating: 0, count: 2 * inForce.underlyings.count)
-    var risk = GapRisk(equity: equity(held), losses: none, presentLosses: none, isJoint: protectsBystanders)
+    var risk = GapRisk(equity: equity(held), losses: none)
     var lines = held.positions.map { (id: $0.key, lots: $0.value.quantity) }
     for fill in fills {
       risk.equity += edge(fill)
@@ -166,15 +159,13 @@ extension Model {
         guard let value = state.values[id], let after = value.curve?.afterGaps else { continue }
         for move in 0..<8 { losses[move] += Int128(lots) * Int128(value.mark - after[move]) }
       }
-      for move in 0..<4 where keepsOutcomes {
+      for move in 0..<4 {
         let underlying = Int(first.underlying)
         risk.twoWayLosses[underlying] = max(risk.twoWayLosses[underlying] ?? 0, losses[move] + losses[move + 4])
       }
-      let isNearest = !lines.contains { $0.id.underlying == first.underlying && $0.id.expiry < first.expiry }
       for move in 0..<8 {
         let gap = 2 * Int(first.underlying) + move / 4
         risk.losses[gap] = max(risk.losses[gap], losses[move])
-        if isNearest { risk.presentLosses[gap] = max(risk.presentLosses[gap], losses[move]) }
       }
     }
     return risk
@@ -192,27 +183,4 @@ extension Model {
   /// GAP-2
   func gapAllowance(_ underlying: Int) -> Amount { inForce.gapAllowance(of: UInt8(underlying)) ?? funds }
 
-  /// GAP-3, with GAP-5 in version 5 and GAP-6 after it.
-  mutating func beyondAllowance(_ parties: [Party], fees: [Fees] = []) -> AccountID? {
-    guard countsGaps else { return nil }
-    if keepsOutcomes { return firstBeyondItsFees(of: parties, fees: fees) }
-    let isForced = parties.contains { $0.role == .forced }
-    let after = parties.map { party in
-      var held = held(by: party.id)
-      if !isForced { held.cash -= party.fills.reduce(party.payment) { $0 + cost($1) + edge($1) } }
-      return gapRisk(held, fills: party.fills)
-    }
-    if protectsBystanders { return firstNotSafer(of: parties, after: after) }
-    for (party, new) in zip(parties, after) where party.role != .forced {
-      for gap in new.losses.indices where new.debt(gap) > 0 {
-        let (old, sum) = (gapRisk(party.before), after.reduce(0) { $0 + $1.debt(gap) })
-        let rise = new.debt(gap) - old.debt(gap)
-        guard rise + new.spread > old.spread || rise > 0 && new.worst(gap / 2) > old.worst(gap / 2),
-          gapExposures(without: parties.map(\.id))[gap] + sum > gapAllowance(gap / 2)
-        else { continue }
-        if !isForced || sum > parties.reduce(0, { $0 + gapRisk($1.before).debt(gap) }) { return party.id }
-      }
-    }
-    return nil
-  }
 }

@@ -1,4 +1,4 @@
-// Liquidation from version 4: entry and exit, turns and tear-ups (STOP-3, STOP-5, STOP-6). The work limits of STOP-8 and STOP-15 are not modelled.
+// Liquidation: entry and exit, turns and tear-ups (STOP-3, STOP-5, STOP-6). The work limits of STOP-8 and STOP-15 are not modelled.
 
 import Clearing
 import Primitives
@@ -20,9 +20,8 @@ struct Queues {
   var lost: [AccountID: Lots] = [:]
   /// WATCH-4: whether each account lacked margin before its latest loss of lots.
   var wasInBreach: [AccountID: Bool] = [:]
-  /// STOP-13: what each holder had before it first lost lots in this block, and how often it has been unwound.
-  var hedges: [AccountID: Hedges] = [:]
-  var unwindings: [AccountID: Int] = [:]
+  /// STOP-16: the holders that have been repaired in this block.
+  var repaired: Set<AccountID> = []
 }
 
 extension Model {
@@ -38,17 +37,14 @@ extension Model {
 
   // MARK: STOP-3
 
-  mutating func review(_ id: AccountID, _ now: Requirement) {
+  mutating func review(_ id: AccountID) {
     guard rules.isOn, !finish(firm(id)) else { return }
     var entry = entry(id)
     let (cover, share) = (cover(firm(id)), earlierPrices ?? currentRound > entry.found ? 1_000_000 : rules.certainBelow)
-    // STOP-9
-    if entry.stage != .warned || !isExcused(id, now) {
-      if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }
-      if entry.stage == .warned, cover.shortfall(to: share) > 0 {
-        let isConfirmed = self.cover(outsideGraces(firm(id))).shortfall(to: share) > 0
-        if isConfirmed { entry.stage = .book } else { reach(.warningKeptInGrace) }
-      }
+    if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }
+    if entry.stage == .warned, cover.shortfall(to: share) > 0 {
+      let isConfirmed = self.cover(outsideGraces(firm(id))).shortfall(to: share) > 0
+      if isConfirmed { entry.stage = .book } else { reach(.warningKeptInGrace) }
     }
     state.liquidations[id] = entry
   }
@@ -59,7 +55,7 @@ extension Model {
     if entry.covered > 0, hasRoom(SystemAccount.insurance.id) {
       let back = min(Int128(entry.covered), means(firm))
       pay(back, from: id, to: SystemAccount.insurance.id)
-      if protectsBystanders { state.recovered += back }
+      state.recovered += back
       state.liquidations[id]?.covered -= Int64(back)
       guard back == entry.covered || firm.isComplete && firm.lockedGain == 0 else { return false }
     }
@@ -92,8 +88,8 @@ extension Model {
 
   // MARK: STOP-5
 
-  /// Cures first, by what is missing to the stop level; then unwindings and repairs from earlier blocks; then whoever has waited longest.
-  /// From version 5 the debtors are the first of the cures, and everybody else has its refund before its turn (CHARGE-8).
+  /// Cures first, by what is missing to the stop level; then repairs from earlier blocks; then whoever has waited longest.
+  /// The debtors are the first of the cures, and everybody else has its refund before its turn (CHARGE-8).
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
     for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
@@ -102,7 +98,7 @@ extension Model {
       if closable(firm(id)).isEmpty || entry(id).isUrgent && hasHadTurn && awaitsSmile(firm(id)) {
         if entry(id).isUrgent { reach(.cureAwaitsSmile) }
       } else if entry(id).isUrgent, case let cover = cover(firm(id)) {
-        due.append(((protectsBystanders && owesWaterfall(id) ? -1 : 0, cover.equity - cover.stop, age), id))
+        due.append(((owesWaterfall(id) ? -1 : 0, cover.equity - cover.stop, age), id))
       } else if entry(id).stage != .warned, entry(id).acted < currentRound {
         if outsideGraces(firm(id)).usable.isEmpty {
           reach(.sliceSkippedInGrace)
@@ -111,27 +107,18 @@ extension Model {
         }
       }
     }
-    for (age, id) in inOrder(state.lostHedges.keys).enumerated() where !awaitsSmile(firm(id)) {
-      due.append(((1, 0, age), id))
-    }
-    for (place, id) in waitingRepairs().enumerated() { due.append(((1, 1, place), id)) }
+    for (place, id) in waitingRepairs().enumerated() { due.append(((1, 0, place), id)) }
     var (waiting, queues) = (due.sorted { $0.rank < $1.rank }.map(\.id), Queues())
     while !waiting.isEmpty {
       let id = waiting.removeFirst()
       if !owesWaterfall(id) { payRefunds() }
       (queues.closed, queues.lost) = ([], [:])
-      unwind(id, &queues)
       repair(id, &queues)
       let positions = (state.positions[id] ?? [:]).mapValues(\.quantity)
       takeTurn(firm(id), &queues)
       if resumeRepairs(of: id, whoHeld: positions) { waiting.append(id) }
       for holder in inOrder(queues.closed) {
-        let hedges = lost(of: queues.hedges[holder] ?? Hedges(), by: holder)
-        if !hedges.isEmpty {
-          forgetMarginsIfGrown(holder)
-          state.lostHedges[holder, default: Hedges()].add(hedges)
-        }
-        let needsRepair = noteTearUps(of: queues.lost[holder] ?? [:], from: holder) || !hedges.isEmpty
+        let needsRepair = noteTearUps(of: queues.lost[holder] ?? [:], from: holder)
         if isHit(holder, wasInBreach: queues.wasInBreach[holder] == true) || needsRepair { waiting.append(holder) }
       }
     }
@@ -151,16 +138,15 @@ extension Model {
       return
     }
     cancelForLiquidation(id)
-    // STOP-11: from version 5, a debtor's later cures have the limit of the smallest debt.
-    let laterDebt = protectsBystanders ? min(1, old.covered) : 0
+    // STOP-11: a debtor's later cures have the limit of the smallest debt.
+    let laterDebt = min(1, old.covered)
     let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 ? old.covered : laterDebt)
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
-    let waits = isMostlyRestricted(firm) || isUnderUnconfirmedRaise(firm) && old.turns >= inForce.liquidation.bookTurns
     if debt > 0 {
       entry.insolventTurns += 1
-    } else if !isVictim, old.turns == 0 || !waits {
+    } else if !isVictim, old.turns == 0 || !isMostlyRestricted(firm) {
       entry.turns += 1
     }
     state.liquidations[id] = entry
@@ -230,22 +216,21 @@ extension Model {
     let sizes = queues.positions.mapValues { -sign * ($0[id]?.quantity ?? 0) }.filter { $0.value > 0 }
     let holders = inOrder(sizes.keys).sorted { sizes[$0, default: 0] > sizes[$1, default: 0] }
     var left = lots
-    while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < (keepsOutcomes ? 6 : 3) * holders.count {
+    while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < 6 * holders.count {
       let (holder, pass) = (holders[index % holders.count], index / holders.count % 3)
       let most = min(left, -sign * state.position(holder, id).quantity)
       var given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
-      // STOP-13: a holder that has been unwound in this block gives nothing in the second pass.
-      if pass == 1, queues.unwindings[holder] != nil { given = 0 }
+      // STOP-16: a holder that has been repaired in this block gives nothing in the second pass.
+      if pass == 1, queues.repaired.contains(holder) { given = 0 }
       // STOP-16: whoever could not be repaired now gives nothing in the first three passes.
       if given > 0, index < 3 * holders.count, wouldWait(holder, losing: -sign * given, of: id) {
         given = 0
         reach(.holderAskedLast)
       }
       if given > 0, !queues.closed.contains(holder) { queues.wasInBreach[holder] = isInBreachDuringBacklog(holder) }
-      if given > 0, case let before = hedges(of: holder, in: id), handOver(id, sign * given, from: debtor, to: holder) {
+      if given > 0, handOver(id, sign * given, from: debtor, to: holder) {
         queues.closed.insert(holder)
         queues.lost[holder, default: [:]][id, default: 0] -= sign * given
-        queues.hedges[holder, default: Hedges()].add(before)
         left -= given
       }
       if left > 0 { queues.asked[id, default: [:]][sign] = index + 1 }

@@ -186,7 +186,7 @@ extension Model {
     state.emit(.triggerFired(id, account: account, instrument: instrument, price: price))
     drop(trigger.partner, .linked)
     if let order = state.orders[trigger.parent] { remove(order, .linked) }
-    if keepsOutcomes, trigger.isMarket, closable(trigger.order, by: account) > 0 { return start(id, trigger) }
+    if trigger.isMarket, closable(trigger.order, by: account) > 0 { return start(id, trigger) }
     let saved = state
     do throws(Rejection) {
       var order = trigger.sent

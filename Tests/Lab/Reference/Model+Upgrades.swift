@@ -21,6 +21,7 @@ package struct Motion {
 }
 
 extension Model {
+  /// A rule that is newer than `oldestVersion` asks its flag here.
   package var protocolRules: ProtocolRules { ProtocolRules(version: state.version) }
 
   package func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }

@@ -28,7 +28,7 @@ public struct Model: Sendable {
   package var outageCases: [OutageCase: Int] = [:]
   /// Likewise, how many arriving orders GAP-3 has refused.
   package var gapRefusals: Int = 0
-  /// Likewise, the cases of version 5's rules.
+  /// Likewise, the cases of the rules that spare bystanders.
   package var bystanderCases: [BystanderCase: Int] = [:]
   /// Likewise, the cases of carried surfaces.
   package var carryCases: [CarryCase: Int] = [:]
@@ -48,19 +48,20 @@ public struct Model: Sendable {
   /// How long ids are remembered (rule 7).
   static let memory: Int64 = 211 * second
 
+  /// The model knows the rules from this protocol version on, and only markets that were founded under them. Recorded digests
+  /// guard the earlier versions.
+  public static let oldestVersion: ProtocolVersion = 6
+
   /// The state at genesis.
   public init(
     genesis: MarketGenesis, chain: Digest, version: ProtocolVersion = newestProtocolVersion,
     parameters: [ParameterValue] = []
   ) {
+    precondition(version >= Self.oldestVersion, "the model does not know protocol version \(version)")
     self.genesis = genesis
     self.chain = chain
     inForce = MarketTerms(genesis)
     state.version = version
-    if protocolRules.marginsBetweenScenarios { state.floor = .inForce }
-    if protocolRules.curesAtStopLevel { state.stop = .inForce }
-    state.protectsBystanders = protocolRules.protectsBystanders
-    if protocolRules.marginsSmileShapes { state.smileShapes = .inForce }
     for entry in parameters { state.parameters[entry.parameter] = entry.value }
     for account in SystemAccount.allCases { state.open(account.id) }
     for key in [genesis.custodian, genesis.listingAuthority] + genesis.validators {
@@ -117,12 +118,8 @@ public struct Model: Sendable {
     let isActivation = enactMotions()
     prolongNotices(by: lost.notices)
     prolongPeriods(by: lost.periods, since: before)
-    let stop = state.stop
-    advanceNotice()
     lapseMeasures(after: lost.periods)
-    var hasNewMargins = amendMarket() || state.stop != stop
-    beginBystanderRules()
-    if advanceSmileNotice() { hasNewMargins = true }
+    let hasNewMargins = amendMarket()
     watchOutages(leader: block.leader)
     correctDeposits()
     authoriseWithdrawals()
@@ -135,7 +132,7 @@ public struct Model: Sendable {
     expireInstruments()
     retireCombos()
     endAuctions()
-    liquidate()
+    (bids, newDebts) = ([:], [:])
     collectPayoutDebts(since: before)
     var outcomes: [TransactionOutcome] = []
     for rank in 0...2 {
@@ -146,7 +143,7 @@ public struct Model: Sendable {
         endPrices(of: block, after: state.timestamp - before, isActivation: isActivation, hasNewMargins: hasNewMargins)
         isFundHeld = state.backlog != nil || mayLossesReachMembers()
       }
-      if rank == 1, checksSolvency { takeTurns() }
+      if rank == 1 { takeTurns() }
       if rank == 1 { fireTriggers(hasNewRounds: state.rounds != roundsBefore) }
     }
     sweepCombos()
@@ -184,9 +181,6 @@ public struct Model: Sendable {
   private mutating func endPrices(
     of block: BlockInput, after elapsed: Timestamp, isActivation: Bool, hasNewMargins: Bool
   ) {
-    state.reliefs = state.reliefs.filter {
-      checksSolvency || requirement(portfolio($0.key)).excess < 0 || holdsDoubt($0.key)
-    }
     let (rounds, settled, before) = (state.rounds, state.settledInstruments, state)
     settleExpiries()
     completeRounds()
@@ -321,8 +315,7 @@ public struct Model: Sendable {
         refuse(action, UInt16(place), error.code, transaction.account)
       }
     }
-    for order in state.outcome.orders
-    where protocolRules.recordsOrderSigners && [.open, .waiting].contains(order.state) {
+    for order in state.outcome.orders where [.open, .waiting].contains(order.state) {
       state.orderSigners[order.id] = isOwn(transaction) ? nil : transaction.signer
     }
     if state.outcome.errors.count == transaction.actions.count {

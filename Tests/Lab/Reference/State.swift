@@ -108,10 +108,9 @@ package struct Source: Equatable {
   var feed: Feed
   var range: Int64
   package var expectation: Expectation?
-  var isSmooth: Bool
   /// COVER-4, in parts per million.
   var movingShare: Int128?
-  /// GAP-1: from version 6, the index by whose shares all forwards gap.
+  /// GAP-1: the index by whose shares all forwards gap.
   var gapIndex: Price?
 }
 
@@ -175,20 +174,10 @@ package struct State: Sendable {
   var transactions: UInt64 = 0
   var actions: UInt64 = 0
   var nextCombo: UInt32 = 1
-  package var version: ProtocolVersion = 1
-  var floor: FloorStage = .absent
-  /// STOP-9
-  var stop: FloorStage = .absent
-  /// MARGIN-9: the risk and order rules of version 6, and the notice of their margin.
-  var smileShapes: FloorStage = .absent
-  /// STOP-14: whether the risk rules of version 5 apply, and the time of the first block under them.
-  var protectsBystanders: Bool = false
-  var bystanderRulesBegan: Timestamp?
+  package var version: ProtocolVersion = Model.oldestVersion
   /// CHARGE-8: what has been paid for the debtors in liquidation and not refunded, and what they have repaid towards that.
   var payments: [Payer: Int128] = [:]
   var recovered: Int128 = 0
-  /// STOP-13: the holders that wait for their unwinding.
-  var lostHedges: [AccountID: Hedges] = [:]
   /// STOP-16
   var tearUps: [AccountID: [UnderlyingID: TearUps]] = [:]
   var backlog: Backlog?
@@ -239,19 +228,9 @@ package struct State: Sendable {
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]
   package var liquidations: [AccountID: Liquidation] = [:]
-  /// The fills of this block's slices.
-  var sliced: [FillOutcome] = []
-  var closeOuts: [AccountID: CloseOut] = [:]
-  package var reliefs: [AccountID: Relief] = [:]
-  /// What the insurance fund paid for positions in this block (LIQ-6).
-  var drawn: Int128 = 0
-  /// Times that it may still go through all positions, to tear up or to cut gains.
-  var passes = 0
   var backstops: [AccountID: Amount] = [:]
   package var fundShares: [AccountID: FundShare] = [:]
-  var claims: [UInt64: Claim] = [:]
-  var nextClaim: UInt64 = 1
-  /// TRIG-4, LIQ-2: no trigger fires, and nobody is liquidated, before this time.
+  /// TRIG-4, STOP-10: no trigger fires, and nobody above the stop level is liquidated, before this time.
   var graces: [UnderlyingID: Timestamp] = [:]
   /// CLOCK-2: the expiry does not settle before this time.
   var holds: [Series: Timestamp] = [:]

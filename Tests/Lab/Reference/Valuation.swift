@@ -79,8 +79,6 @@ package struct Valuation: Sendable {
 struct Outlook {
   let forward: Price
   let volatilities: [Int64]
-  /// SURF-1.
-  let isSmooth: Bool
   /// Square roots of the years to expiry, and with a day less.
   let root: Int128
   let rootTomorrow: Int128
@@ -104,7 +102,6 @@ struct Outlook {
 
   init(_ source: Source, expiry: Timestamp, risk: RiskParameters) {
     let (feed, range, expectation) = (source.feed, source.range, source.expectation)
-    isSmooth = source.isSmooth
     forward = expectation?.price ?? feed.price
     volatilities = feed.volatilities
     let calendar = max(0, expiry - feed.marketTime)
@@ -181,14 +178,7 @@ struct Outlook {
   func volatility(at strike: Price) -> Int64 {
     let places: [Int128] = [-30_000, -20_000, -12_816, -6_745, 0, 6_745, 12_816, 20_000, 30_000]
     guard let place = place(of: strike) else { return 0 }
-    if isSmooth { return Exact.integerRoot(smoothVariance(at: place, places) * 1_000_000) }
-    if place <= places[0] { return volatilities[0] * 1_000 }
-    if place > places[8] { return volatilities[8] * 1_000 }
-    var upper = 1
-    while place > places[upper] { upper += 1 }
-    let (low, high) = (Int128(volatilities[upper - 1]), Int128(volatilities[upper]))
-    let share = (high * high - low * low) * (place - places[upper - 1]) / (places[upper] - places[upper - 1])
-    return Exact.integerRoot((low * low + share) * 1_000_000)
+    return Exact.integerRoot(smoothVariance(at: place, places) * 1_000_000)
   }
 
   /// SURF-1, in 1e-12. The cubic is written in Hermite's basis.

@@ -14,6 +14,11 @@ import Sodium
 import Threshold
 import Wire
 
+extension SimulationOptions {
+  /// A network that was founded before the model's oldest version is left to the other checkers, also after its upgrades.
+  var consultsModel: Bool { hasOracle && version >= Model.oldestVersion }
+}
+
 struct Oracle {
   private var model: Model
   private let chain: Digest

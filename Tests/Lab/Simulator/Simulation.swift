@@ -145,7 +145,7 @@ public final class Simulation {
     coinMemory = options.signatures == .standIn ? CoinMemory() : nil
     rollout = options.upgrade.map { Rollout($0, random: random) }
     stateSync = options.stateSync.map { StateSyncHosting($0, random: random) }
-    oracle = options.hasOracle ? Oracle(genesis, scheme: options.signatures) : nil
+    oracle = options.consultsModel ? Oracle(genesis, scheme: options.signatures) : nil
     load = Workload(options, identities: identities, random: random)
     clients = Clients(options, random: random)
     var clocks = random.stream(Purpose.keys.rawValue)

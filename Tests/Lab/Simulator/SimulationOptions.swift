@@ -44,7 +44,7 @@ public struct SimulationOptions: Sendable {
   /// Kinds of faults in use, and the mean pause between two of them.
   public var faults: [FaultKind] = []
   public var faultEvery: Instant = 5 * Duration64.second
-  /// The reference model judges the clearing. Slow.
+  /// The reference model judges the clearing, if it knows the version of the genesis. Slow.
   public var hasOracle = false
   /// Byzantine validators; at most f of them.
   public var adversaries: [AdversaryAssignment] = []
@@ -207,7 +207,7 @@ extension SimulationOptions: CustomStringConvertible {
         ? "fixed validator set"
         : "\(joiners) more machines, operators \(operatorsPropose ? "propose" : "only nominate") "
           + "every \(changeEvery / Duration64.millisecond) ms",
-      "clearing checked against the model: \(hasOracle ? "yes" : "no")",
+      "clearing checked against the model: \(consultsModel ? "yes" : "no")",
       "faults every \(faultEvery / Duration64.millisecond) ms: \(faults.map(\.rawValue).joined(separator: ", "))",
       "adversaries: \(adversaries.map { "\($0.validator) \($0.kind.rawValue)" }.joined(separator: ", "))",
     ]

@@ -2,7 +2,7 @@
 
 import Clearing
 import Ledger
-public import Primitives
+import Primitives
 import Reference
 
 public struct CacheAudit {
@@ -43,18 +43,16 @@ public struct CacheAudit {
   private var model: Model
   private var generator: Generator
   private var detours: SeededRandom
-  /// Trades by the protocol version of their blocks.
-  public private(set) var trades: [ProtocolVersion: Int] = [:]
+  public private(set) var trades: Int = 0
 
-  /// A market whose seed is a multiple of six stays at its version. The others may upgrade.
-  public init(seed: UInt64, version: ProtocolVersion, regime: Generator.Regime = .ordinary, losesSurfaces: Bool = false)
-  {
+  public init(seed: UInt64, regime: Generator.Regime = .ordinary, losesSurfaces: Bool = false) {
     let (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if seed % 3 == 1 { generator.sealer = Sealer(seed: seed) }
     if losesSurfaces { generator.surfaceOutages = SurfaceOutages(seed: seed) }
     generator.isGoverned = seed % 3 == 2
     detours = SeededRandom(seed: seed).stream(2)
+    let version = Generator.firstVersion(seed: seed)
     model = Model(genesis: genesis, chain: chain, version: version)
     plain = Engine(house: ClearingHouse(genesis: genesis, chain: chain, version: version))
     var changes: [RecordChange] = []
@@ -96,7 +94,7 @@ public struct CacheAudit {
       unreleased.removeFirst()
       rewound.house.releaseBlock()
     }
-    for case .trade in plain.result.events.map(\.kind) { trades[plain.house.protocolVersion, default: 0] += 1 }
+    for case .trade in plain.result.events.map(\.kind) { trades += 1 }
     return rebuilt.difference(from: plain).map { "\($0) differ with rebuilt caches" }
       ?? rewound.difference(from: plain).map { "\($0) differ after a rollback" }
   }

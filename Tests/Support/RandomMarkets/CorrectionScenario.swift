@@ -1,22 +1,19 @@
 // Scripts for late custody limits (CUSTODY-10), reversed deposits (CUSTODY-11), corrected ones (CORRECT-1) and a revoked key's
 // orders (KEY-2). The engine runs beside the model, and rolls each block back once.
 
-public import Clearing
+import Clearing
 import Governance
 import Ledger
-public import Primitives
+import Primitives
 
 public enum CorrectionScenario: CaseIterable, Sendable {
-  case lateLimits, reversal, attestedReversal, claimedAccounts, revocation, beforeUpgrade, spentDeposit
+  case lateLimits, reversal, attestedReversal, claimedAccounts, revocation, spentDeposit
 
-  /// The first expectation that fails. An `observer` sees every block, in place of the model.
-  public func violation(
-    version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
-  ) -> String? {
+  /// The first expectation that fails.
+  public func violation() -> String? {
     let market = DefaultMarket(
-      version: [.lateLimits, .beforeUpgrade].contains(self) ? 3 : version, traders: 3, hasModel: observer == nil,
+      traders: 3,
       custody: [.attestedReversal, .spentDeposit].contains(self) ? CustodyTerms(sources: ["bank"]) : nil)
-    market.observer = observer
     let script = Script(market: market, future: market.instrument(.future))
     switch self {
     case .lateLimits: script.lateLimits()
@@ -24,7 +21,6 @@ public enum CorrectionScenario: CaseIterable, Sendable {
     case .claimedAccounts: script.claimedAccounts()
     case .spentDeposit: script.spentDeposit()
     case .revocation: script.revocation()
-    case .beforeUpgrade: script.beforeUpgrade()
     }
     return market.fault
   }
@@ -55,9 +51,7 @@ private struct Script {
     let limits = ValidatorChange.market(
       .settings(
         values.compactMap { name, value in MarketParameter(name: name).map { MarketSetting($0, .number(value)) } }))
-    act(DefaultMarket.validators.lowerBound, .proposeChange(limits), gets: .badTerms)
     for dollars: Int64 in [400_000, 7] { act(owner, withdrawal(dollars)) }
-    market.upgrade()
     market.decide(limits)
     market.expect(market.engine.terms.custody == nil, "the limits wait for their notice")
     market.run(1, every: 60)
@@ -186,15 +180,4 @@ private struct Script {
       open == [1, 3] && market.engine.trading.tables.signers.count == 0, "its orders can be cancelled later")
   }
 
-  func beforeUpgrade() {
-    delegate(to: bot)
-    act(bot, .place(bid(99_000)))
-    book(1, 500, id(typo))
-    book(1, -500, id(typo), gets: .duplicateReference)
-    market.upgrade()
-    book(1, -500, id(typo), gets: .duplicateReference)
-    act(bot, .place(bid(99_000)))
-    act(owner, .revoke(DefaultMarket.key(bot), cancelsOrders: true))
-    market.expect(open == [1], "an order of an unknown key stays")
-  }
 }

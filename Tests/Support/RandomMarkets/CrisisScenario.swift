@@ -1,23 +1,20 @@
 // Scripts for raised margin and the bands of options, on the engine and the model together.
 
-public import Clearing
+import Clearing
 import Governance
-public import Primitives
+import Primitives
 
 public enum CrisisScenario: CaseIterable, Sendable {
   case announcedRange, bargainOrder, liquidation, closingSpread, optionBands, saleBeyondBand
 
-  /// The first expectation that fails. An `observer` sees every block, in place of the model.
-  public func violation(
-    version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
-  ) -> String? {
+  /// The first expectation that fails.
+  public func violation() -> String? {
     var rules = TradingRules()
     if self == .optionBands || self == .saleBeyondBand {
       (rules.limitOfMark, rules.limitOfIndex, rules.limitOfVolatility) = (300_000, 50_000, 300_000)
       (rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility) = (50_000, 25_000, 150_000)
     }
-    let market = DefaultMarket(version: version, hasModel: observer == nil, trading: rules)
-    market.observer = observer
+    let market = DefaultMarket(trading: rules)
     switch self {
     case .announcedRange: market.announceRange()
     case .bargainOrder: market.fillBargain()
@@ -25,7 +22,7 @@ public enum CrisisScenario: CaseIterable, Sendable {
     case .optionBands: market.probeBands()
     case .saleBeyondBand: market.sellBeyondBand()
     case .liquidation:
-      let plain = DefaultMarket(version: version, hasModel: false).liquidate(isRaised: false)
+      let plain = DefaultMarket(hasModel: false).liquidate(isRaised: false)
       market.expect(market.liquidate(isRaised: true) == plain, "a raise changes no liquidation")
     }
     return market.fault

@@ -36,10 +36,7 @@ public struct CrowdedMarket {
   private static let genesisTime: Timestamp = 1_767_225_600 * Duration64.second
 
   /// Default parameters everywhere. `start` is market time, which runs `rate` times as fast as blocks, one a second.
-  public init(
-    seed: UInt64, accounts: Int, symbols: [String], start: Timestamp, rate: Int64,
-    version: ProtocolVersion = newestProtocolVersion
-  ) {
+  public init(seed: UInt64, accounts: Int, symbols: [String], start: Timestamp, rate: Int64) {
     crowd = Crowd(seed: seed, count: accounts)
     time = Self.genesisTime
     let genesis = MarketGenesis(
@@ -47,7 +44,7 @@ public struct CrowdedMarket {
       underlyings: symbols.map { UnderlyingTerms(symbol: $0) }, custodian: Self.key(1),
       listingAuthority: Self.authority, validators: Self.validators,
       accounts: crowd.traders.map { FundedAccount(account: AccountID($0.key), amount: $0.means) })
-    engine = ClearingHouse(genesis: genesis, chain: Digest(words: (1, 2, 3, seed)), version: version)
+    engine = ClearingHouse(genesis: genesis, chain: Digest(words: (1, 2, 3, seed)))
     var changes: [RecordChange] = []
     engine.sealGenesis(into: &changes)
   }
@@ -105,7 +102,6 @@ public struct CrowdedMarket {
       report.layers[layer, default: 0] += amount
       own[payer, default: 0] -= amount
     case .fundShare(_, let change, _): own[SystemAccount.defaultFund.id, default: 0] += change
-    case .claimPaid(_, let amount): own[SystemAccount.insurance.id, default: 0] -= amount
     default: break
     }
   }

@@ -29,13 +29,10 @@ public final class DefaultMarket {
   public var silentDays: Set<Int64> = []
   /// For whom each delegated key signs.
   var principals: [Int: AccountID] = [:]
-  /// Sees each block's result, and the engine after it.
-  public var observer: ((BlockResult, ClearingHouse) -> Void)?
 
   /// Each trader has 100 million USD, and the insurance fund 105,000. With `hasModel`, the engine also rolls every block back
   /// once, and is compared with the model.
   public init(
-    version: ProtocolVersion = newestProtocolVersion,
     traders: Int = 6, index: Price = 100_000 * usd, hours: Int64 = 96, hasModel: Bool = true,
     trading: TradingRules = TradingRules(),
     custody: CustodyTerms? = nil, configure: (inout LiquidationParameters) -> Void = { _ in }
@@ -51,8 +48,8 @@ public final class DefaultMarket {
       liquidation: rules, trading: trading, custody: custody)
     self.index = index
     expiry = Self.start + hours * Duration64.hour
-    engine = ClearingHouse(genesis: genesis, chain: .zero, version: version)
-    model = hasModel ? Model(genesis: genesis, chain: .zero, version: version) : nil
+    engine = ClearingHouse(genesis: genesis, chain: .zero)
+    model = hasModel ? Model(genesis: genesis, chain: .zero) : nil
     var changes: [RecordChange] = []
     engine.sealGenesis(into: &changes)
   }
@@ -125,16 +122,9 @@ public final class DefaultMarket {
     for _ in 0..<2 { apply([]) }
   }
 
-  /// GAP-2: lets accounts take as much leverage as earlier versions did.
+  /// GAP-2: lets accounts take as much leverage as their margin allows.
   public func liftGapAllowance() {
-    guard engine.rules.boundsGapLosses else { return }
     decide(.market(.settings([MarketSetting(code: 128, value: .number(1_000_000_000 * Self.usd))])))
-  }
-
-  public func upgrade() {
-    let upgrade = Upgrade(version: engine.protocolVersion + 1, from: engine.height + 3)
-    decide(.upgrade(upgrade))
-    expect(engine.protocolVersion == upgrade.version, "an upgrade")
   }
 
   // MARK: Time
@@ -187,7 +177,6 @@ public final class DefaultMarket {
     }
     engine.releaseBlock()
     fault = fault ?? (engine.checkInvariants() + engine.checkEvents(result.events)).first.map { "\($0)" }
-    observer?(result, engine)
     events += result.events.map(\.kind)
     return result.outcomes.first?.rejection
   }

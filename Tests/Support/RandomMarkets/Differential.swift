@@ -3,7 +3,7 @@
 public import Reference
 public import Clearing
 import Ledger
-public import Primitives
+import Primitives
 import Wire
 
 /// One seed's run. The engine also applies blocks that are abandoned, and is restarted from its records.
@@ -34,15 +34,11 @@ public struct Differential {
     /// Turns of liquidations by stage, and payments for accounts without equity by layer of the waterfall.
     public var turns: [LiquidationStage: Int] = [:]
     public var payments: [UInt8: Int] = [:]
-    /// Liquidations that ended, positions that changed hands in them, and claims that were paid, in full or in part.
+    /// Liquidations that ended, and positions that changed hands in them.
     public var endedLiquidations = 0
     public var takenPositions: [LiquidationStage: Int] = [:]
-    public var paidClaims = 0
     public var rollbacks = 0
     public var restarts = 0
-    /// Upgrades, and those of them that fell into a settlement window.
-    public var upgrades = 0
-    public var upgradesInWindow = 0
     /// Blocks that ended with marks on an expected settlement price (MARK-1), and with a cooldown (AUCTION-1).
     public var forecastBlocks = 0
     public var cooldownBlocks = 0
@@ -79,11 +75,8 @@ public struct Differential {
       payments.merge(other.payments) { $0 + $1 }
       endedLiquidations += other.endedLiquidations
       takenPositions.merge(other.takenPositions) { $0 + $1 }
-      paidClaims += other.paidClaims
       rollbacks += other.rollbacks
       restarts += other.restarts
-      upgrades += other.upgrades
-      upgradesInWindow += other.upgradesInWindow
       forecastBlocks += other.forecastBlocks
       cooldownBlocks += other.cooldownBlocks
       sharedDelays += other.sharedDelays
@@ -99,11 +92,11 @@ public struct Differential {
     }
   }
 
-  /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
+  /// With `isSealing`, the validators turn sealed orders on.
   public init(
     seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
     hasRogueManager: Bool = false, losesSurfaces: Bool = false, mistypesDeposits: Bool = false,
-    listingRules: [ListingRule] = [], lastVersion: ProtocolVersion = newestProtocolVersion
+    listingRules: [ListingRule] = []
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     genesis.listingRules = listingRules
@@ -113,10 +106,8 @@ public struct Differential {
     generator.isGoverned = isGoverned
     generator.hasRogueManager = hasRogueManager
     generator.mistypesDeposits = mistypesDeposits
-    generator.lastVersion = lastVersion
     detours = SeededRandom(seed: seed).stream(2)
-    var version = Generator.Era(seed: seed).firstVersion(upTo: lastVersion)
-    if regime == .defaults { version = max(version, 4) }
+    let version = Generator.firstVersion(seed: seed)
     model = Model(genesis: genesis, chain: chain, version: version)
     engine = ClearingHouse(genesis: genesis, chain: chain, version: version)
     var changes: [RecordChange] = []
@@ -154,7 +145,7 @@ public struct Differential {
     report.bystanders = model.bystanderCases
     report.carries = model.carryCases
     report.bases = model.basisCases
-    countVersionRules(isActivation: model.state.version != before.state.version)
+    countStates()
     for found in SealingCase.all(in: block, outcomes, before: before.state, model: model) {
       report.sealing[found, default: 0] += 1
     }
@@ -220,11 +211,9 @@ public struct Differential {
     return nil
   }
 
-  private mutating func countVersionRules(isActivation: Bool) {
+  private mutating func countStates() {
     let state: State = model.state
     let isInWindow: Bool = state.values.keys.contains { state.sources[$0]?.expectation != nil }
-    if isActivation { report.upgrades += 1 }
-    if isActivation, isInWindow { report.upgradesInWindow += 1 }
     if isInWindow { report.forecastBlocks += 1 }
     if state.cooldowns.keys.contains(where: model.isCoolingDown) { report.cooldownBlocks += 1 }
     for case .withdrawalRequested(let number, _, _) in model.events.map(\.kind) {
@@ -250,7 +239,6 @@ public struct Differential {
         report.turns[turn.stage, default: 0] += 1
       case .waterfall(_, let layer, _, _): report.payments[layer, default: 0] += 1
       case .liquidationEnded: report.endedLiquidations += 1
-      case .claimPaid: report.paidClaims += 1
       case .positionMoved(let from, _, _, _, _, _):
         if let stage = stages[from] { report.takenPositions[stage, default: 0] += 1 }
       case .marketChange(let event):

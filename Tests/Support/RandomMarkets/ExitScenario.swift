@@ -1,22 +1,19 @@
 // Scripts for exits (REDUCE-1) and market stops (REDUCE-2). The engine runs beside the model, and rolls each block back once.
 
-public import Clearing
+import Clearing
 import Governance
-public import Primitives
+import Primitives
 
 public enum ExitScenario: CaseIterable, Sendable {
   case stopBesideOffer, closeBesideQuote, ladder, orderThatDoesNotTrade, marginHeldByOrders, marginCall, auction
   case collateralised, linkedOffer, restingBesideBracket, amendedExit, bidAboveBand
   case gap, wideSpread, loneBid, haltAndAuction, closedByHand, reversal, refusal, liquidation, ownEnd
 
-  /// The first expectation that fails. An `observer` sees every block, in place of the model.
-  public func violation(
-    version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
-  ) -> String? {
+  /// The first expectation that fails.
+  public func violation() -> String? {
     var rules = TradingRules()
     if self == .loneBid || self == .bidAboveBand { rules.bandOfMark = 25_000 }
-    let market = DefaultMarket(version: version, traders: 4, hasModel: observer == nil, trading: rules)
-    market.observer = observer
+    let market = DefaultMarket(traders: 4, trading: rules)
     let script = ExitScript(market: market, future: market.instrument(.future))
     switch self {
     case .stopBesideOffer: script.stopBesideOffer()
@@ -73,13 +70,13 @@ private struct ExitScript {
       reduceOnly: reduceOnly)
   }
 
-  /// A stop with the limit that clients give it, 1 % below its level. It is a market stop where the version has those.
+  /// A market stop with the limit that clients give it, 1 % below its level.
   private func stop(_ lots: Quantity, of id: InstrumentID? = nil, at level: Int64 = 98_000, reduceOnly: Bool = true)
     -> TriggerOrder
   {
     TriggerOrder(
       order: sale(lots, of: id, at: level * 99 / 100, .ioc, reduceOnly: reduceOnly), source: .mark,
-      condition: .atOrBelow, level: usd(level), isMarket: market.engine.rules.retriesStops)
+      condition: .atOrBelow, level: usd(level), isMarket: true)
   }
 
   private func send(_ action: Action, gets code: RejectionCode? = nil) {

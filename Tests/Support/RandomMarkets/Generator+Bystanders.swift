@@ -1,4 +1,4 @@
-// An adversary for the rules of version 5: a market in which somebody defaults every few seconds, at the cost of hedged holders.
+// An adversary for the rules that spare bystanders: a market in which somebody defaults every few seconds, at the cost of hedged holders.
 //
 // Gamblers put money aside in waiting withdrawals and bonds, and stake the rest. Their counterparties hedge with the bank, into
 // conversions, boxes and calendar spreads. Then the prices gap, often with a jump of the smile, after an outage, or onto resting
@@ -113,14 +113,10 @@ extension Generator {
     return wishes
   }
 
-  /// The allowances are mostly wide open, and at times so low that others can only get safer (GAP-5). An upgrade often meets a
-  /// grace or a liquidation (STOP-14).
+  /// The allowances are mostly wide open, and at times so low that others can hardly add to a gap debt (GAP-6).
   private mutating func changeRules(on model: Model) -> [Wish] {
     guard model.state.motions.isEmpty else { return [] }
-    let isAwkward = model.isInGrace(0) || !model.state.liquidations.isEmpty
-    if era != .released, model.state.version < lastVersion, chance(isAwkward ? 60 : 3) {
-      return votes(for: .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2)), on: model)
-    }
+    if let upgrade = upgrade(on: model) { return votes(for: upgrade, on: model) }
     let wide = 1_000_000_000 * Self.usd
     let isWide = model.inForce.gapAllowance(of: 0) == wide
     guard chance(isWide ? 20 : 100) else { return [] }
@@ -150,7 +146,7 @@ extension Generator {
     [order((leg.id, -leg.lots), by: other, seconds: 1, on: model), order(leg, by: trader, seconds: 0, on: model)]
   }
 
-  /// A gambler stakes most of its free margin on one leg, and the holder on the other side hedges that (STOP-13).
+  /// A gambler stakes most of its free margin on one leg, and the holder on the other side hedges that (STOP-16).
   private mutating func stake(on model: Model) -> [Wish] {
     let (gambler, holder) = (pick(gamblers), pick(holders))
     let (underlying, expiry) = (UnderlyingID(between(0, 1)), pick(Self.expiries))
@@ -209,7 +205,7 @@ extension Generator {
     return [order((id, part), by: maker, discountPpm: discountPpm, seconds: between(1, 12), on: model)]
   }
 
-  /// A gambler closes a leg or hedges it with an option of the first expiry (GAP-5). A holder closes whatever carries risk, so
+  /// A gambler closes a leg or hedges it with an option of the first expiry (GAP-6). A holder closes whatever carries risk, so
   /// that it can be riskless again.
   private mutating func changeRisk(on model: Model) -> [Wish] {
     let trader = pick(gamblers + holders)

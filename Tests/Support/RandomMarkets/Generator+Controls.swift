@@ -7,10 +7,7 @@ import Reference
 
 extension Generator {
   mutating func measures(on model: Model) -> [Wish] {
-    // Before version 4 the bytes would not decode.
-    guard model.protocolRules.hasRiskControls else { return [] }
-    let kinds = Measure.Kind.allCases.filter { model.protocolRules.includes($0.since) }
-    let (kind, underlying) = (pick(kinds), UInt8(between(0, chance(50) ? 2 : 1)))
+    let (kind, underlying) = (pick(Measure.Kind.allCases), UInt8(between(0, chance(50) ? 2 : 1)))
     let raise: UInt16 = kind == .margin ? pick([1, 50, 400, 401]) : 0
     let measure = Measure(kind, of: underlying, raisePercent: raise, reason: chance(30) ? "\n" : "a crash")
     let change: MeasureChange =

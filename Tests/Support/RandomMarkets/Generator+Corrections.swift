@@ -7,7 +7,6 @@ import Reference
 
 extension Generator {
   mutating func corrections(on model: Model) -> [Wish] {
-    guard model.protocolRules.correctsBookings else { return [] }
     var wishes = chance(400) ? mistypedDeposit(on: model) : []
     if chance(400) {
       let (giver, taker) = (pick(cast.traders), AccountID(pick(cast.traders)))

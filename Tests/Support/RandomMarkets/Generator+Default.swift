@@ -77,19 +77,17 @@ extension Generator {
     }
   }
 
-  /// DEFAULT-2, DEFAULT-7, COVER-3, CHARGE-2: accomplices rest orders just beyond the marks of what debtors hold, and accounts
-  /// with relief, an open step or too little margin try to trade.
+  /// COVER-3, CHARGE-2: accomplices rest orders just beyond the marks of what debtors hold, and accounts
+  /// with an open step or too little margin try to trade.
   mutating func exploitDefaults(on model: Model) -> [Wish] {
-    guard model.protocolRules.boundsDefaultCosts else { return [] }
-    return cast.traders.flatMap { trader -> [Wish] in
+    cast.traders.flatMap { trader -> [Wish] in
       let account = AccountID(trader)
       let held = model.state.positions[account] ?? [:]
       let isJudged =
-        model.checksSolvency && chance(400)
+        chance(400)
         && (model.openGain(account) != 0 || model.requirement(model.portfolio(account)).excess < 0)
-      let trades = isJudged || model.state.reliefs[account] != nil
-      guard trades || model.state.liquidations[account] != nil, !held.isEmpty, chance(300) else { return [] }
-      let id = trades && chance(500) ? instrument(model) : pick(held.keys.sorted())
+      guard isJudged || model.state.liquidations[account] != nil, !held.isEmpty, chance(300) else { return [] }
+      let id = isJudged && chance(500) ? instrument(model) : pick(held.keys.sorted())
       guard let terms = model.state.instruments[id], let mark = model.state.values[id]?.mark else { return [] }
       let lots = held[id]?.quantity ?? terms.lot * between(-20, 20)
       let price = mark * (1_000 - lots.signum() * between(0, pick([1, 30]))) / terms.tick * terms.tick
@@ -98,7 +96,7 @@ extension Generator {
         return Wish(signer: signer, actions: [.place(order)], mode: .bestEffort)
       }
       return [order(pick(cast.traders), buys: lots > 0)]
-        + (trades && (!isJudged || chance(500)) ? [order(trader, buys: lots < 0)] : [])
+        + (isJudged && chance(500) ? [order(trader, buys: lots < 0)] : [])
     }
   }
 

@@ -55,8 +55,7 @@ extension Generator {
         wishes.append(Wish(signer: validator, actions: [action], mode: .bestEffort))
       }
     }
-    // Before version 3 the bytes would not decode.
-    return model.protocolRules.governsMarket ? wishes : []
+    return wishes
   }
 
   private mutating func change(on model: Model) -> MarketChange {
@@ -69,7 +68,7 @@ extension Generator {
     case 3...5:
       let payees = [AccountID(pick(cast.traders)), AccountID(pick(cast.traders)), pick(SystemAccount.allCases).id]
       return .payment(perhaps(model.state.cash(SystemAccount.fees.id) / between(1, 4)), to: pick(payees))
-    case 6 where model.protocolRules.boundsGapLosses:
+    case 6:
       let value = pick([MarketParameter.funds, -2, 0, between(1, 20_000_000) * 1_000_000])
       return .settings([MarketSetting(code: UInt8(between(128, 130)), value: .number(value))])
     default: return .settings((0..<between(1, 3)).map { _ in setting(pick(Self.parameters), model) })

@@ -14,7 +14,7 @@ extension Generator {
     case halts
     /// Weeks of sparse prices without trading, so that the horizon varies and days leave the window.
     case sparsePrices
-    /// Minutes of gaps, defaults and tear-ups, from version 4 on (Generator+Bystanders.swift).
+    /// Minutes of gaps, defaults and tear-ups (Generator+Bystanders.swift).
     case defaults
   }
 

@@ -126,9 +126,7 @@ extension Generator {
     let condition: TriggerCondition = pick([.atOrAbove, .atOrBelow])
     let beyond = condition == .atOrAbove ? between(0, 30) : between(-30, 0)
     let level = perhaps(now / 10_000 * (10_000 + beyond) + (chance(100) ? 0 : beyond.signum()))
-    // Before version 6 the bytes of a market stop would not decode.
-    let isMarket = model.protocolRules.retriesStops && chance(600)
-    return TriggerOrder(order: order, source: source, condition: condition, level: level, isMarket: isMarket)
+    return TriggerOrder(order: order, source: source, condition: condition, level: level, isMarket: chance(600))
   }
 
   private mutating func linked(_ account: AccountID, _ model: Model) -> LinkedOrders {

@@ -202,7 +202,7 @@ extension Generator {
     if random.below(2) == 0, let best = model.state.best(id, against: order.side) { price = best.price }
     order.price = max(tick, price / tick * tick)
     // REDUCE-1: an exit that is larger than its position is cut.
-    if model.protocolRules.prefersExits, order.reduceOnly, chance(200) { order.quantity *= 2 }
+    if order.reduceOnly, chance(200) { order.quantity *= 2 }
     return order
   }
 
@@ -221,7 +221,7 @@ extension Generator {
     let lots = random.below(2) == 0 ? order.remaining / lot / between(1, 3) * lot : quantity(lot, 2 * size)
     let price = random.below(2) == 0 ? order.price : order.price + tick * between(-5, 5)
     // Against what the order has filled, these totals end it, lower it and raise it (AMEND-1).
-    if model.protocolRules.amendsToTotal, chance(400) {
+    if chance(400) {
       return .amend(AmendOrder(order: target, total: perhaps(lots), price: perhaps(price)))
     }
     return .amend(AmendOrder(order: target, quantity: perhaps(lots), price: perhaps(price)))

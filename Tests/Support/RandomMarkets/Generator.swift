@@ -57,7 +57,6 @@ public struct Generator: Sendable {
   let isReckless: Bool
   /// Largest order in lots.
   var size: Int64
-  let era: Era
   let regime: Regime
   /// The usual gap between rounds when prices are sparse.
   let sparseGap: Timestamp
@@ -83,7 +82,6 @@ public struct Generator: Sendable {
   public init(seed: UInt64, cast: Cast, start: Timestamp = Generator.start, regime: Regime = .ordinary) {
     random = SeededRandom(seed: seed)
     self.cast = cast
-    era = Era(seed: seed)
     self.regime = regime
     sparseGap = [1_024, 512, 256, 128][Int(seed % 4)] * Model.second
     leaders = SeededRandom(seed: seed).stream(3)
@@ -194,7 +192,7 @@ public struct Generator: Sendable {
     default: time += Int64(random.below(isReckless ? 1_600 : 800)) * Duration64.millisecond
     }
     var wishes = oracle(model)
-    if model.checksSolvency { disagree(in: &wishes) }
+    disagree(in: &wishes)
     wishes += listings(model)
     for _ in 0..<random.below(isReckless ? 8 : 24) { wishes.append(wish(on: model)) }
     if isReckless || regime == .halts { wishes += gamble(on: model) }

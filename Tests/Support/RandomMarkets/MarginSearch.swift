@@ -4,7 +4,7 @@
 import Clearing
 import Glibc
 import Ledger
-public import Primitives
+import Primitives
 
 public struct MarginSearch {
   public enum Subject: CaseIterable, Sendable {
@@ -34,7 +34,7 @@ public struct MarginSearch {
   /// Of the first expiry.
   private let sheet: [SeriesRisk]
 
-  public init(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) {
+  public init(seed: UInt64) {
     var random = SeededRandom(seed: seed)
     func between(_ low: Double, _ high: Double) -> Double {
       low + (high - low) * Double(random.below(1 << 30)) / 0x1p30
@@ -62,7 +62,7 @@ public struct MarginSearch {
       }
       ids += terms.compactMap { InstrumentID(underlying: 0, kind: $0, expiry: expiry, strike: $1) }
     }
-    let house = Self.house(listing: ids, at: now, index: Price(index * 1e6), surfaces, risk, version)
+    let house = Self.house(listing: ids, at: now, index: Price(index * 1e6), surfaces, risk)
     // Shortly before its settlement window, an expiry's forward is nearer to the index than the reported one (BASIS-3).
     let forwards = Dictionary(uniqueKeysWithValues: house.oracle().feeds.map { ($0.expiry, $0.price) })
     let contracts = ids.map { id in
@@ -164,15 +164,14 @@ public struct MarginSearch {
   private static func key(_ number: UInt64) -> PublicKey { PublicKey(words: (0xabcd, 0, 1, number)) }
 
   private static func house(
-    listing ids: [InstrumentID], at time: Timestamp, index: Price, _ surfaces: [SurfaceQuote], _ risk: RiskParameters,
-    _ version: ProtocolVersion
+    listing ids: [InstrumentID], at time: Timestamp, index: Price, _ surfaces: [SurfaceQuote], _ risk: RiskParameters
   ) -> ClearingHouse {
     var genesis = MarketGenesis(
       network: "test", time: time - Duration64.second, underlyings: [UnderlyingTerms(symbol: "BTC")],
       listings: ids.map { Listing(instrument: $0, tick: 1_000, lot: 1) }, custodian: key(1), listingAuthority: key(2),
       validators: [key(3)], accounts: [FundedAccount(account: trader, amount: 1_000_000)])
     genesis.risk = risk
-    var house = ClearingHouse(genesis: genesis, chain: .zero, version: version)
+    var house = ClearingHouse(genesis: genesis, chain: .zero)
     var result = BlockResult()
     house.sealGenesis(into: &result.changes)
     let prices = Observation(

@@ -36,8 +36,6 @@ struct Sealer: Sendable {
   }
 
   mutating func seal(_ block: BlockInput, on model: Model) -> BlockInput {
-    // Version 1 cannot decode an envelope.
-    guard model.protocolRules.allowsSealedOrders else { return block }
     var inputs: [TransactionInput] = block.transactions.flatMap { envelopes(for: $0) }
     if chance(200), !sent.isEmpty { inputs.insert(pick(sent), at: Int(random.below(UInt64(inputs.count) + 1))) }
     // The key changes after the clients have sealed to it.

@@ -8,7 +8,7 @@ import Reference
 public struct SeededMarket {
   /// What a market has beyond its regime.
   public enum Feature: String, Sendable {
-    /// The validators turn sealed orders on as soon as the version allows it.
+    /// The validators turn sealed orders on.
     case sealed
     /// Quorums change the market's terms.
     case governed
@@ -48,7 +48,7 @@ public struct SeededMarket {
     if let reviewsPerBlock { model.reviewsPerBlock = reviewsPerBlock...reviewsPerBlock }
   }
 
-  /// Below `lastVersion`, the validators may propose an upgrade in this block. They never do if the seed is a multiple of six.
+  /// Below `lastVersion`, the validators may propose an upgrade in this block.
   public mutating func nextBlock(upgradingUpTo lastVersion: ProtocolVersion) -> BlockInput {
     generator.lastVersion = lastVersion
     var block = generator.block(on: model)

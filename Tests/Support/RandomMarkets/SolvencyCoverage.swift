@@ -1,25 +1,20 @@
-// What a block has reached of version 4's risk rules.
+// What a block has reached of the rules for solvency, cures and charges.
 
 import Clearing
 import Primitives
 import Reference
 
 public enum SolvencyCase: CaseIterable, Sendable {
-  case activationDuringLiquidation, turnInNotice, endOfNotice
   case tradeInOpenStep, turnInOpenStep, feeOrRecovery, cure, tearUp, charge, orderBeyondAllowance
 
   static func all(from before: Model, to model: Model) -> [SolvencyCase] {
-    guard model.checksSolvency else { return [] }
     var found: [SolvencyCase] = []
-    if !before.checksSolvency, !before.state.liquidations.isEmpty { found.append(.activationDuringLiquidation) }
-    if before.isUnderStopNotice, !model.isUnderStopNotice { found.append(.endOfNotice) }
     if model.gapRefusals > before.gapRefusals { found.append(.orderBeyondAllowance) }
     var seller: AccountID?
     for event in model.events {
       switch event.kind {
       case .liquidation(let turn):
         seller = turn.account
-        if model.isUnderStopNotice { found.append(.turnInNotice) }
         if model.openGain(turn.account) != 0 { found.append(.turnInOpenStep) }
         if turn.stage == .backstop { found.append(.cure) }
         if turn.stage == .tearUp { found.append(.tearUp) }

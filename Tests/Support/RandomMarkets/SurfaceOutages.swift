@@ -44,9 +44,7 @@ struct SurfaceOutages: Sendable {
 
   /// Now and then another `surfaceCarrySeconds`, which most outages outlast.
   mutating func parameter(on model: Model) -> ParameterValue? {
-    guard model.state.version >= Parameter.surfaceCarrySeconds.terms.since, model.state.motions.isEmpty else {
-      return nil
-    }
+    guard model.state.motions.isEmpty else { return nil }
     let isInitial = model.parameter(.surfaceCarrySeconds) == Parameter.surfaceCarrySeconds.terms.initial
     guard random.below(100) < (isInitial ? 10 : 2) else { return nil }
     return ParameterValue(.surfaceCarrySeconds, pick([0, 4, 8, 15, 600]))

@@ -13,7 +13,7 @@ import Testing
   @Test func `BASIS-1 to BASIS-3: both bound the same forwards`() throws {
     var report = Differential.Report()
     var missing = BasisCase.allCases.filter { $0 != .stoppedShort }
-    // Some cases are rare, so the run goes on for a while if one is missing. Odd seeds begin at the newest version.
+    // Some cases are rare, so the run goes on for a while if one is missing.
     for seed in stride(from: 501 as UInt64, to: 900, by: 2)
     where seed < 500 + TestVolume.choose(quick: 8, full: 200) || !missing.isEmpty {
       var run = Differential(seed: seed, regime: seed % 4 == 1 ? .defaults : .ordinary, losesSurfaces: true)

@@ -1,18 +1,15 @@
-import Primitives
 import RandomMarkets
 import TestSupport
 import Testing
 
 @Suite struct CacheAuditTests {
-  @Test(arguments: 1...newestProtocolVersion)
-  func `Events and roots do not depend on caches or rollbacks`(version: ProtocolVersion) {
+  @Test func `Events and roots do not depend on caches or rollbacks`() {
     var trades = 0
-    let first = 600 * UInt64(version)
-    for seed in first..<first + TestVolume.choose(quick: 3, full: 12) {
-      var audit = CacheAudit(seed: seed, version: version)
+    for seed in 3_600..<3_600 + TestVolume.choose(quick: 3, full: 36) as Range<UInt64> {
+      var audit = CacheAudit(seed: seed)
       let difference = audit.run(blocks: TestVolume.choose(quick: 150, full: 400))
       #expect(difference == nil, "seed \(seed)")
-      trades += audit.trades[version, default: 0]
+      trades += audit.trades
     }
     #expect(trades > 0)
   }

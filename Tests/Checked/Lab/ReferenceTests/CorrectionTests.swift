@@ -4,7 +4,7 @@ import RandomMarkets
 import Testing
 
 @Suite struct CorrectionTests {
-  @Test func `CUSTODY-10: a quorum adds limits after an upgrade, with withdrawals open`() {
+  @Test func `CUSTODY-10: a quorum adds limits later, with withdrawals open`() {
     #expect(CorrectionScenario.lateLimits.violation() == nil)
   }
 
@@ -28,7 +28,4 @@ import Testing
     #expect(CorrectionScenario.revocation.violation() == nil)
   }
 
-  @Test func `CUSTODY-11, KEY-2: version 3 has recorded no signers`() {
-    #expect(CorrectionScenario.beforeUpgrade.violation() == nil)
-  }
 }

@@ -20,20 +20,17 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     let commands = campaign ?? TestVolume.choose(quick: 25_000, full: 150_000)
     let first = getenv("NOVATION_SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
     var report = Differential.Report()
-    var (earlier, newest) = (report, report)
     var seed = first
     var missing: [String] = []
     // Some cases are rare, so the run goes on for a while if one is missing.
     while report.commands < (missing.isEmpty ? commands : 2 * commands) {
-      // Each version from 4 on replaces default rules, so a quarter of the markets each stop at versions 3, 4 and 5.
-      var run = Differential(seed: seed, lastVersion: [newestProtocolVersion, 3, 4, 5][Int(seed / 6 % 4)])
+      var run = Differential(seed: seed)
       if let difference = run.run(commands: Self.perSeed) {
         Issue.record("seed \(seed), \(difference)")
         return
       }
       report.add(run.report)
-      if run.engine.rules.curesAtStopLevel { newest.add(run.report) } else { earlier.add(run.report) }
-      if campaign == nil, TestVolume.isFull { missing = unseen(in: report, earlier: earlier, newest: newest) }
+      if campaign == nil, TestVolume.isFull { missing = unseen(in: report) }
       seed += 1
     }
     print("\(seed - first) seeds: \(report)")
@@ -41,10 +38,8 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     #expect(missing == [])
   }
 
-  /// What must have been seen on the way and was not: in all markets, those that ended before version 4, and the others.
-  private func unseen(in report: Differential.Report, earlier: Differential.Report, newest: Differential.Report)
-    -> [String]
-  {
+  /// What must have been seen on the way and was not.
+  private func unseen(in report: Differential.Report) -> [String] {
     var missing: [String] = []
     func expect(_ isSeen: Bool, _ what: String = "a count", line: Int = #line) {
       if !isSeen { missing.append("\(what) in line \(line)") }
@@ -52,19 +47,16 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     expect(report.trades > 1_500 && report.marginCalls > 5 && report.settled > 200 && report.rollbacks > 200)
     expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)
     expect(report.firedTriggers > 200 && report.retryingStops > 0 && report.endedLeases > 50)
-    // The rules of version 2, also from the middle of a run.
-    expect(report.upgrades > 5 && report.upgradesInWindow > 1)
     expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)
     // Every stage of a liquidation, whoever takes positions over, and whoever pays.
     for stage in [LiquidationStage.book, .auction, .backstop, .insolvent, .tearUp, .debt] {
-      expect(earlier.turns[stage] ?? 0 > 10, "\(stage)")
+      expect(report.turns[stage] ?? 0 > 10, "\(stage)")
     }
     for stage in [LiquidationStage.auction, .backstop, .insolvent, .tearUp] {
-      expect(earlier.takenPositions[stage] ?? 0 > 5, "\(stage)")
+      expect(report.takenPositions[stage] ?? 0 > 5, "\(stage)")
     }
-    for layer in 2...8 as ClosedRange<UInt8> { expect(earlier.payments[layer] ?? 0 > 0, "layer \(layer)") }
-    for layer in 2...7 as ClosedRange<UInt8> { expect(newest.payments[layer] ?? 0 > 0, "layer \(layer)") }
-    for reached in SolvencyCase.allCases { expect(newest.solvency[reached] ?? 0 > 0, "\(reached)") }
+    for layer in 2...7 as ClosedRange<UInt8> { expect(report.payments[layer] ?? 0 > 0, "layer \(layer)") }
+    for reached in SolvencyCase.allCases { expect(report.solvency[reached] ?? 0 > 0, "\(reached)") }
     expect(report.endedLiquidations > 50)
     let reasons: [CancelReason] = [
       .requested, .timeInForce, .selfTrade, .margin, .expiry, .protection, .lease, .band, .linked,

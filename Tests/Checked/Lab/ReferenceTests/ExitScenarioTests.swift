@@ -10,7 +10,6 @@ import Testing
   ])
   func `REDUCE-1: an exit wins over its account's resting orders`(scenario: ExitScenario) {
     #expect(scenario.violation() == nil)
-    #expect(scenario.violation(version: 5)?.hasPrefix("expected") == true)
   }
 
   @Test(arguments: [
@@ -20,8 +19,4 @@ import Testing
     #expect(scenario.violation() == nil)
   }
 
-  @Test(arguments: [ExitScenario.gap, .wideSpread])
-  func `REDUCE-2: under version 5 the stop is gone, and the position stays`(scenario: ExitScenario) {
-    #expect(scenario.violation(version: 5)?.hasPrefix("expected: the stop sells") == true)
-  }
 }

@@ -1,6 +1,5 @@
 // A crowd in a market that loses 30 % while volatility doubles (see docs/spec/development/testing.md).
 
-import TestSupport
 import RandomMarkets
 import Clearing
 import Ledger
@@ -42,10 +41,9 @@ import Testing
 
   /// In fifteen steps nobody owes anything that his own money does not pay; in one some become insolvent, and the
   /// waterfall pays for them.
-  @Test(arguments: [15, 1], TestVolume.first(1, of: (1...newestProtocolVersion).reversed()))
-  func `A crowd loses 30 %: every invariant, and every unit is somebody's`(steps: Int, version: ProtocolVersion) {
-    var market = CrowdedMarket(
-      seed: 1, accounts: 120, symbols: ["BTC"], start: Self.start, rate: 3_600, version: version)
+  @Test(arguments: [15, 1])
+  func `A crowd loses 30 %: every invariant, and every unit is somebody's`(steps: Int) {
+    var market = CrowdedMarket(seed: 1, accounts: 120, symbols: ["BTC"], start: Self.start, rate: 3_600)
     for block in 0..<240 {
       let (prices, surfaces) = Self.prices(block, in: steps, at: market.nextTime)
       if let fault = market.step(prices, surfaces, listing: block == 0 ? Self.listings : []) {
@@ -53,7 +51,7 @@ import Testing
         return
       }
     }
-    print("a fall of 30 % in \(steps) steps, version \(version): \(market.summary)")
+    print("a fall of 30 % in \(steps) steps: \(market.summary)")
     #expect(market.report.trades > 1_000 && market.report.settled > 500 && market.report.stages.count > 10)
     #expect(market.report.stages.values.contains(.insolvent) == (steps == 1))
     #expect(market.report.layers.isEmpty == (steps > 1))

@@ -7,23 +7,25 @@ import Testing
 @Suite struct GovernanceDifferentialTests {
   @Test func `The engine follows a changing rulebook, also beside sealed batches`() {
     var report = Differential.Report()
-    // Odd seeds start at the newest version, and most others upgrade to it.
-    for seed in 1...TestVolume.choose(quick: 8, full: 60) as ClosedRange<UInt64> where seed % 6 != 0 {
-      var run = Differential(seed: seed, isSealing: seed % 3 == 2, isGoverned: true)
-      #expect(run.run(commands: 2_500) == nil, "seed \(seed)")
-      report.add(run.report)
-    }
     let reached = [
       "settings announced", "settings inForce", "underlying inForce", "role inForce", "payment inForce",
       "payment refused",
     ]
+    // The run goes on for a while if an outcome is missing.
+    for seed in 1...60 as ClosedRange<UInt64>
+    where seed <= TestVolume.choose(quick: 7, full: 60) || reached.contains(where: { report.marketChanges[$0] == nil })
+    {
+      var run = Differential(seed: seed, isSealing: seed % 3 == 2, isGoverned: true)
+      #expect(run.run(commands: 2_500) == nil, "seed \(seed)")
+      report.add(run.report)
+    }
     for outcome in reached { #expect(report.marketChanges[outcome] ?? 0 > 0, "\(outcome)") }
   }
 
   @Test func `CORRECT-1 to CORRECT-4: both correct the same deposits, and restrict the same debtors`() {
     var report = Differential.Report()
     let outcomes = ["correction inForce", "correction refused", "debt collected"]
-    // Odd seeds start at the newest version. The run goes on for a while if an outcome is missing.
+    // The run goes on for a while if an outcome is missing.
     for seed in stride(from: 1 as UInt64, to: 100, by: 2)
     where seed <= TestVolume.choose(quick: 9, full: 99) || outcomes.contains(where: { report.marketChanges[$0] == nil })
     {

@@ -1,4 +1,3 @@
-import Primitives
 import RandomMarkets
 import TestSupport
 import Testing
@@ -11,7 +10,7 @@ struct MarginSearchTests {
   ) {
     var closest = 0.0
     for seed in 1...TestVolume.choose(quick: 20, full: 1_000) as ClosedRange<UInt64> {
-      var search = MarginSearch(seed: seed, version: newestProtocolVersion)
+      var search = MarginSearch(seed: seed)
       let finding = search.search(subject, portfolios: TestVolume.choose(quick: 100, full: 250))
       #expect(finding.ratio <= (subject == .longOptions ? 1.0001 : 1 / 0.99), "seed \(seed): \(finding.description)")
       closest = max(closest, finding.ratio)
@@ -20,12 +19,4 @@ struct MarginSearchTests {
     #expect(closest > 0.95)
   }
 
-  @Test(arguments: MarginSearch.Subject.allCases)
-  func `The same search finds the holes of version 2`(subject: MarginSearch.Subject) {
-    let isFound = (1...60 as ClosedRange<UInt64>).contains { seed in
-      var search = MarginSearch(seed: seed, version: 2)
-      return seed % 4 != 3 && search.search(subject, portfolios: 150).ratio > 2
-    }
-    #expect(isFound)
-  }
 }

@@ -10,32 +10,15 @@ import Testing
 @Suite struct BystanderDifferentialTests {
   private static let commandsPerSeed: Int = 2_000
   /// These can take dozens of markets, so only the full volume waits for them.
-  private static let rare: Set<BystanderCase> = [
-    .smallDebtLimit, .unwindingSold, .wholeExpiryClosed, .activationAwaitsGrace, .repairSold, .futuresPutBack,
-  ]
-  private static let ofVersion5: [BystanderCase] = [
-    .conversionUnwound, .boxUnwound, .marginRestored, .unwindingSold, .unwindingPassedOn, .wholeExpiryClosed,
-    .unwindingAwaitsSmile,
-  ]
+  private static let rare: Set<BystanderCase> = [.smallDebtLimit, .repairSold, .futuresPutBack]
 
-  @Test func `GAP-4, GAP-5, CHARGE-7, CHARGE-8, STOP-10 to STOP-16: both spare the same bystanders`() throws {
-    try compare(until: BystanderCase.allCases.filter { !Self.ofVersion5.contains($0) }, seeds: (quick: 5, full: 60))
-  }
-
-  @Test func `STOP-13: both unwind the same holders in version 5`() throws {
-    try compare(until: Self.ofVersion5, seeds: (quick: 1, full: 20), lastVersion: 5)
-  }
-
-  private func compare(
-    until cases: [BystanderCase], seeds: (quick: UInt64, full: UInt64),
-    lastVersion: ProtocolVersion = newestProtocolVersion
-  ) throws {
+  @Test func `GAP-4, GAP-6, CHARGE-7, CHARGE-8, STOP-10 to STOP-12, STOP-16: both spare the same bystanders`() throws {
     var report = Differential.Report()
-    var missing = cases.filter { TestVolume.isFull || !Self.rare.contains($0) }
+    var missing = BystanderCase.allCases.filter { TestVolume.isFull || !Self.rare.contains($0) }
     // Some cases are rare, so the run goes on for a while if one is missing.
     for seed in 1...200 as ClosedRange<UInt64>
-    where seed <= TestVolume.choose(quick: seeds.quick, full: seeds.full) || !missing.isEmpty {
-      var run = Differential(seed: seed, regime: .defaults, lastVersion: lastVersion)
+    where seed <= TestVolume.choose(quick: 5, full: 60) || !missing.isEmpty {
+      var run = Differential(seed: seed, regime: .defaults)
       let difference = run.run(commands: Self.commandsPerSeed)
       try #require(difference == nil, "seed \(seed)")
       report.add(run.report)
@@ -56,24 +39,12 @@ import Testing
     #expect(imposed > 0)
   }
 
-  @Test func `Version 4 meets the same adversary with its own rules`() throws {
-    var report = Differential.Report()
-    for seed in TestVolume.first(2, of: 301...320 as ClosedRange<UInt64>) {
-      var run = Differential(seed: seed, regime: .defaults, lastVersion: 4)
-      let difference = run.run(commands: Self.commandsPerSeed)
-      try #require(difference == nil, "seed \(seed)")
-      report.add(run.report)
-    }
-    #expect(report.solvency[.tearUp] != nil && report.solvency[.charge] != nil)
-    #expect(report.bystanders.isEmpty)
-  }
-
-  @Test func `Refunds and unwindings do not depend on caches or rollbacks`() {
+  @Test func `Refunds and repairs do not depend on caches or rollbacks`() {
     var trades = 0
     for seed in TestVolume.first(2, of: 401...412 as ClosedRange<UInt64>) {
-      var audit = CacheAudit(seed: seed, version: seed % 2 == 0 ? 4 : newestProtocolVersion, regime: .defaults)
+      var audit = CacheAudit(seed: seed, regime: .defaults)
       #expect(audit.run(blocks: TestVolume.choose(quick: 150, full: 400)) == nil, "seed \(seed)")
-      trades += audit.trades[newestProtocolVersion, default: 0]
+      trades += audit.trades
     }
     #expect(trades > 0)
   }

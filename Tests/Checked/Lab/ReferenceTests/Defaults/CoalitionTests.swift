@@ -25,9 +25,9 @@ private struct Coalition {
   private(set) var debt: Amount = 0
   private(set) var margin: Amount = 0
 
-  init(seed: UInt64, version: ProtocolVersion, isInRange: Bool) {
+  init(seed: UInt64, isInRange: Bool) {
     var random = SeededRandom(seed: seed)
-    market = DefaultMarket(version: version, hours: seed % 2 == 0 ? 2 : 1 + Int64(random.below(300)), hasModel: false) {
+    market = DefaultMarket(hours: seed % 2 == 0 ? 2 : 1 + Int64(random.below(300)), hasModel: false) {
       ($0.bookTurns, $0.auctionTurns, $0.lastTurns) = (1, 3, 4)
       $0.insurance = [0, 105_000, 50_000_000][Int(random.below(3))] * Self.usd
     }
@@ -108,12 +108,9 @@ private struct Coalition {
 }
 
 @Suite struct CoalitionTests {
-  private func firstTheft(version: ProtocolVersion, isInRange: Bool, allowing allowed: (Coalition) -> Amount) -> String?
-  {
-    // The sound versions take half of the seeds each, with all eight shapes.
-    for seed in 0..<UInt64(TestVolume.choose(quick: 100, full: 1_000)) where version == 2 || seed / 8 % 2 == version % 2
-    {
-      let run = Coalition(seed: seed, version: version, isInRange: isInRange)
+  private func firstTheft(isInRange: Bool, allowing allowed: (Coalition) -> Amount) -> String? {
+    for seed in 0..<UInt64(TestVolume.choose(quick: 100, full: 1_000)) {
+      let run = Coalition(seed: seed, isInRange: isInRange)
       #expect(run.market.fault == nil, "seed \(seed)")
       if run.gain > allowed(run) {
         return "seed \(seed): \(run.gain) for a loss of \(run.loss) and a debt of \(run.debt)"
@@ -122,18 +119,16 @@ private struct Coalition {
     return nil
   }
 
-  @Test(arguments: 2...newestProtocolVersion)
-  func `After a move within the price range, a coalition gains at most 1 % of its loss`(version: ProtocolVersion) {
-    let theft = firstTheft(version: version, isInRange: true) { $0.loss / 100 }
-    #expect((theft != nil) == (version == 2), "\(theft ?? "no theft")")
+  @Test func `After a move within the price range, a coalition gains at most 1 % of its loss`() {
+    let theft = firstTheft(isInRange: true) { $0.loss / 100 }
+    #expect(theft == nil)
   }
 
-  /// Only version 4 limits a small debtor's sale to its debt. The others allow 1 % of its margin (DEFAULT-1, STOP-11).
-  @Test(arguments: 2...newestProtocolVersion)
-  func `After a larger move, it gains at most its debt and the stated close-out cost`(version: ProtocolVersion) {
-    let theft = firstTheft(version: version, isInRange: false) {
-      $0.debt + min(max($0.debt, version == 4 ? 0 : $0.margin / 100), $0.margin / 10)
+  /// A small debtor's sale may cost 1 % of its margin (STOP-11).
+  @Test func `After a larger move, it gains at most its debt and the stated close-out cost`() {
+    let theft = firstTheft(isInRange: false) {
+      $0.debt + min(max($0.debt, $0.margin / 100), $0.margin / 10)
     }
-    #expect((theft != nil) == (version == 2), "\(theft ?? "no theft")")
+    #expect(theft == nil)
   }
 }

@@ -6,13 +6,11 @@ import RandomMarkets
 import Testing
 
 struct LatePriceTests {
-  @Test(arguments: 1...12 as ClosedRange<UInt64>, 4...newestProtocolVersion)
-  func `CHARGE-6: every debt is paid once the prices are back, whatever the winners take out`(
-    seed: UInt64, version: ProtocolVersion
-  ) {
+  @Test(arguments: 1...12 as ClosedRange<UInt64>)
+  func `CHARGE-6: every debt is paid once the prices are back, whatever the winners take out`(seed: UInt64) {
     var random = SeededRandom(seed: seed)
     func below(_ bound: Int64) -> Int64 { Int64(random.below(UInt64(bound))) }
-    let market = DefaultMarket(version: version) { ($0.insurance, $0.grace) = (0, 2 * Duration64.second) }
+    let market = DefaultMarket { ($0.insurance, $0.grace) = (0, 2 * Duration64.second) }
     let futures = (0..<3).map { market.instrument(.future, day: $0) }
     for trader in 1..<6 {
       market.trade(trader, 1_000, futures[trader % 3], with: DefaultMarket.bank)
@@ -22,10 +20,9 @@ struct LatePriceTests {
     for trader in 1..<6 { market.withdraw(trader) }
 
     var hasDeferred = false
-    // From version 5 a price is late for one round and is then carried, so other expiries fall silent in each round (CARRY-2).
-    let roundsOfSilence = version >= 5 ? 1 : 3
-    for round in 0..<12 {
-      if round % roundsOfSilence == 0 { market.silentDays = [below(3), below(3)] }
+    // A price is late for one round and is then carried, so other expiries fall silent in each round (CARRY-2).
+    for _ in 0..<12 {
+      market.silentDays = [below(3), below(3)]
       market.run(1, at: (60_000 + below(80_000)) * DefaultMarket.usd)
       hasDeferred = hasDeferred || !market.engine.market.portfolios.deferrals.isEmpty
       for trader in 1..<6 {

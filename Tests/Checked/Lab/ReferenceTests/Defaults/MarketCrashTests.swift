@@ -20,8 +20,6 @@ import Testing
     var defaults: Int
     /// The least that a hedged account has kept of its equity, in percent.
     var kept: Int64
-    /// What the hedged accounts that ended with less have lost.
-    var hedgedLoss: Amount
     /// What the insolvent accounts owed when they were found, and what the insurance fund and the winners have paid.
     var debt: Amount
     var cost: Amount
@@ -29,9 +27,9 @@ import Testing
 
   /// The maker bids 0.05 % under the mark, for `depth` lots a second. Each leveraged account holds 100 contracts.
   /// Each hedged account also holds `dust` lots of another call.
-  private func run(_ path: [Price], depth: Quantity, version: ProtocolVersion, dust: Quantity = 0) -> Outcome {
+  private func run(_ path: [Price], depth: Quantity, dust: Quantity = 0) -> Outcome {
     let (maker, hedged, leveraged) = (1, [2, 3], 4..<10)
-    let market = DefaultMarket(version: version, traders: 10, index: path[0], hasModel: false) {
+    let market = DefaultMarket(traders: 10, index: path[0], hasModel: false) {
       $0.insurance = 200 * path[0]
     }
     market.liftGapAllowance()
@@ -66,24 +64,15 @@ import Testing
     return Outcome(
       sold: sold, tornUp: leveraged.reduce(600_000 - sold) { $0 - market.lots($1, future) }, defaults: debts.count,
       kept: zip(hedged, equities).map { 100 * market.equity($0) / $1 }.min() ?? 0,
-      hedgedLoss: zip(hedged, equities).map { max(0, $1 - market.equity($0)) }.reduce(0, +),
       debt: debts.values.reduce(0, +), cost: cost)
   }
 
-  @Test(arguments: [2, 3])
-  func `A sudden crash tears up no hedged account`(version: ProtocolVersion) {
-    let result = run(Self.sudden, depth: 10_000, version: version)
-    #expect(result.defaults > 2 && (result.tornUp > 0) == (version == 2), "\(result)")
-  }
-
-  /// From version 4 a debtor is closed at once, so only the depth of that block prevents a tear-up.
+  /// A debtor is closed at once, so only the depth of that block prevents a tear-up.
   private func expectCheapClosing(_ path: [Price]) {
-    for version in 4...newestProtocolVersion {
-      let thin = run(path, depth: 10_000, version: version)
-      #expect(thin.defaults > 0 && thin.sold >= 10_000 && thin.cost <= 2 * thin.debt && thin.kept > 0, "\(thin)")
-      let deep = run(Array(path.prefix(10)), depth: 600_000, version: version)
-      #expect(deep.sold > 0 && deep.tornUp == 0 && deep.cost <= 2 * deep.debt, "\(deep)")
-    }
+    let thin = run(path, depth: 10_000)
+    #expect(thin.defaults > 0 && thin.sold >= 10_000 && thin.cost <= 2 * thin.debt && thin.kept > 0, "\(thin)")
+    let deep = run(Array(path.prefix(10)), depth: 600_000)
+    #expect(deep.sold > 0 && deep.tornUp == 0 && deep.cost <= 2 * deep.debt, "\(deep)")
   }
 
   @Test func `STOP-4, STOP-5: a sudden crash costs at most twice its debts, and takes the bids first`() {
@@ -108,28 +97,21 @@ import Testing
   func recordedCrashRuinsNoHedgedAccount(file: String) throws {
     let path = try recordedPath(in: file)
     for depth in TestVolume.first(1, of: [10_000, 100] as [Quantity]) {
-      let old = run(path, depth: depth, version: 3)
-      #expect(old.tornUp == 0 || depth < 10_000, "\(old)")
-      for version in 4...newestProtocolVersion {
-        let new = run(path, depth: depth, version: version)
-        #expect(new.tornUp <= old.tornUp && new.defaults == 0 && new.kept >= 100, "\(version): \(new) against \(old)")
-      }
+      let result = run(path, depth: depth)
+      #expect(result.tornUp == 0 || depth < 10_000, "\(result)")
+      #expect(result.defaults == 0 && result.kept >= 100, "\(result)")
     }
-    let gap = afterGap(path)
-    let old = run(gap, depth: 10_000, version: 3)
-    #expect(old.tornUp == 0 && old.defaults > 0 && old.sold == 600_000)
-    expectCheapClosing(gap)
+    expectCheapClosing(afterGap(path))
   }
 
   @Test(needsRecordedCrashes, arguments: recordedCrashes)
-  func recordedCrashCostsNoMoreThanUnderVersion5(file: String) throws {
+  func recordedCrashCostsHedgedAccountsLittle(file: String) throws {
     let path = try recordedPath(in: file)
     let crashes: [([Price], Quantity)] = [(path, 100), (afterGap(path), 10_000), (path, 10_000)]
     for (prices, depth) in TestVolume.first(2, of: crashes) {
       for dust in TestVolume.first(1, of: [10, 0] as [Quantity]) {
-        let old = run(prices, depth: depth, version: 5, dust: dust)
-        let new = run(prices, depth: depth, version: 6, dust: dust)
-        #expect(new.debt <= old.debt && new.hedgedLoss <= old.hedgedLoss, "\(depth), \(dust): \(new) against \(old)")
+        let result = run(prices, depth: depth, dust: dust)
+        #expect(result.kept >= 99 && result.cost <= 2 * result.debt, "\(depth), \(dust): \(result)")
       }
     }
   }

@@ -1,6 +1,5 @@
 // Random markets full of defaults, in which a block may review only one or two accounts.
 
-import Primitives
 import RandomMarkets
 import TestSupport
 import Testing
@@ -21,7 +20,7 @@ import Testing
   @Test func `WATCH-3: whom a block reviews does not depend on caches or rollbacks`() {
     var leftWaiting = 0
     for seed in TestVolume.first(3, of: 551...570 as ClosedRange<UInt64>) {
-      var audit = CacheAudit(seed: seed, version: newestProtocolVersion, regime: .defaults)
+      var audit = CacheAudit(seed: seed, regime: .defaults)
       audit.limitReviews(to: 1)
       #expect(audit.run(blocks: TestVolume.choose(quick: 150, full: 400)) == nil, "seed \(seed)")
       leftWaiting += audit.accountsLeftWaiting

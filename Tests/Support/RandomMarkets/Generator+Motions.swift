@@ -1,4 +1,4 @@
-// Commands that reach the rules of later protocol versions, and the upgrades to them.
+// Motions of the validators, and commands that reach the rules whose parameters they change.
 
 import Reference
 import Clearing
@@ -6,39 +6,24 @@ import Governance
 import Primitives
 
 extension Generator {
-  /// How a seed's market relates to protocol versions.
-  enum Era: Sendable {
-    case newest, upgraded, recent, released
-
-    /// Half of the seeds start at the newest version, a third upgrade on the way, and a sixth stay at version 1.
-    init(seed: UInt64) {
-      let eras: [Era] = [.released, .newest, .upgraded, .newest, .recent, .newest]
-      self = eras[Int(seed % 6)]
-    }
-
-    /// A short run seldom gets through all upgrades, so a recent market needs only the last.
-    func firstVersion(upTo last: ProtocolVersion) -> ProtocolVersion {
-      self == .newest ? last : self == .recent && last > 3 ? last - 1 : 1
-    }
+  /// The version at which a seed's market is founded. If the model knows several, the markets of even seeds upgrade on the way.
+  static func firstVersion(seed: UInt64) -> ProtocolVersion {
+    seed.isMultiple(of: 2) ? Model.oldestVersion : newestProtocolVersion
   }
 
-  /// Now and then the validators propose and approve the upgrade or, after it, another value of a clearing parameter.
+  /// Now and then an upgrade to the next version, if there is one.
+  mutating func upgrade(on model: Model) -> ValidatorChange? {
+    guard model.state.version < lastVersion, chance(20) else { return nil }
+    return .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
+  }
+
+  /// Now and then the validators propose and approve an upgrade, or another value of a clearing parameter.
   mutating func motions(on model: Model) -> [Wish] {
-    guard era != .released, model.state.motions.isEmpty else { return [] }
+    guard model.state.motions.isEmpty else { return [] }
     let change: ValidatorChange
-    // Sealing comes on first, so that the next activation can meet a locked batch.
-    let awaitsSealing = sealer != nil && model.protocolRules.allowsSealedOrders && model.parameter(.sealing) == 0
-    if model.state.version < lastVersion, !awaitsSealing {
-      // STOP-9: version 4 should often find a liquidation under way.
-      let usual: UInt64 = model.state.version != 3 ? 20 : model.state.liquidations.isEmpty ? 8 : 500
-      guard chance(regime == .ordinary && sealer == nil ? usual : 200) else { return [] }
-      change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
-    } else if model.isUnderSmileNotice, chance(150) {
-      // MARGIN-9: the last upgrade comes late in a run, so its notice must be short to end in it.
-      change = .parameter(ParameterValue(.marginNoticeSeconds, between(1, 10)))
-    } else if model.isUnderMarginNotice || model.isUnderStopNotice, chance(30) {
-      change = .parameter(ParameterValue(.marginNoticeSeconds, between(0, 60)))
-    } else if model.checksSolvency, regime == .ordinary, chance(15) {
+    if let upgrade = upgrade(on: model) {
+      change = upgrade
+    } else if regime == .ordinary, chance(15) {
       // GAP-2: allowances that these traders can use up.
       let value = pick([MarketParameter.funds, 0, between(1, 200_000) * 1_000_000, 1_000_000_000_000_000])
       change = .market(.settings([MarketSetting(code: pick([128, 129]), value: .number(value))]))
