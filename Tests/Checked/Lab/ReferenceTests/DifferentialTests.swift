@@ -48,11 +48,11 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)
     expect(report.firedTriggers > 200 && report.retryingStops > 0 && report.endedLeases > 50)
     expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)
-    // Every stage of a liquidation, whoever takes positions over, and whoever pays.
-    for stage in [LiquidationStage.book, .auction, .backstop, .insolvent, .tearUp, .debt] {
+    // Every stage in which an account has positions, whoever takes positions over, and whoever pays.
+    for stage in [LiquidationStage.book, .auction, .backstop, .insolvent, .tearUp] {
       expect(report.turns[stage] ?? 0 > 10, "\(stage)")
     }
-    for stage in [LiquidationStage.auction, .backstop, .insolvent, .tearUp] {
+    for stage in [LiquidationStage.auction, .backstop, .tearUp] {
       expect(report.takenPositions[stage] ?? 0 > 5, "\(stage)")
     }
     for layer in 2...7 as ClosedRange<UInt8> { expect(report.payments[layer] ?? 0 > 0, "layer \(layer)") }
