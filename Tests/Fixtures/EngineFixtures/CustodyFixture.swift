@@ -22,11 +22,11 @@ extension CustodyFixture {
     return terms
   }
 
-  func market(_ terms: CustodyTerms = terms(), version: ProtocolVersion = newestProtocolVersion) -> Market {
+  func market(_ terms: CustodyTerms = terms()) -> Market {
     var genesis = Market.genesis()
     genesis.accounts += Self.others.map { FundedAccount(account: AccountID($0), amount: usd(1_000)) }
     genesis.custody = terms
-    return Market(genesis, version: version)
+    return Market(genesis)
   }
 
   func payment(_ number: UInt64, _ paid: Bool) -> Action { .attest(.payment(withdrawal: number, paid: paid)) }

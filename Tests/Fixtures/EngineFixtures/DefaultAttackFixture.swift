@@ -15,7 +15,7 @@ extension DefaultAttackFixture {
     var genesis = Market.genesis(funds: funds, liquidation: rules(insurance: insurance))
     genesis.listings = sold.map { Listing(instrument: $0, tick: 10_000, lot: 1) }
     genesis.accounts[1].amount = usd(100_000_000)
-    let market = Market(genesis, version: 3)
+    let market = Market(genesis)
     market.checks = false
     return (market, sold)
   }
@@ -30,7 +30,7 @@ extension DefaultAttackFixture {
     }
   }
 
-  /// Positions that the backstop takes over in four rounds, of an account with so many lots of each of six hundred.
+  /// Positions that the backstop takes over in each of four rounds, of an account with so many lots of each of six hundred.
   func moves(lots: Quantity) -> [Int] {
     let (market, sold) = seller(of: (0..<300).map { 85_000 + 100 * $0 }, [.call, .put], funds: 20_000 * lots)
     trade(market, sold, to: Market.bob, lots: lots)
@@ -41,7 +41,9 @@ extension DefaultAttackFixture {
     }
     return (0..<4).map { _ in
       market.price(160_000)
-      return market.result.events.count { if case .positionMoved = $0.kind { true } else { false } }
+      return market.result.events.count {
+        if case .positionMoved(_, let to, _, _, _, _) = $0.kind { to != AccountID(Market.bob) } else { false }
+      }
     }
   }
 }

@@ -19,10 +19,9 @@ extension LiquidationFixture {
   }
 
   func short(
-    _ rules: LiquidationParameters, lots: Quantity = 1_000, funds: Int64 = 30_000,
-    version: ProtocolVersion = 3
+    _ rules: LiquidationParameters, lots: Quantity = 1_000, funds: Int64 = 30_000
   ) -> Market {
-    let market = Market(Market.genesis(funds: funds, liquidation: rules), version: version)
+    let market = Market(Market.genesis(funds: funds, liquidation: rules))
     market.order(Market.alice, .sell, call, lots, at: 2_000)
     market.order(Market.bob, .buy, call, lots, at: 2_000)
     #expect(market.position(Market.alice, call) == -lots)

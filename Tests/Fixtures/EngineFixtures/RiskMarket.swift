@@ -102,12 +102,8 @@ final class RiskMarket: RiskSuite {
     }
   }
 
-  /// Leaves an expiry without a usable price beside a fresh index. Before version 5 nobody reports it. From then on it would be
-  /// carried, so the validators dispute it.
-  func spoilPrices(of id: InstrumentID) {
-    let feed = FeedKey(id.underlying, id.expiry)
-    if market.house.rules.carriesSurfaces { disputed.append(feed) } else { dead.append(feed) }
-  }
+  /// Leaves an expiry without a usable price beside a fresh index. The validators dispute it, because a missing one is carried.
+  func spoilPrices(of id: InstrumentID) { disputed.append(FeedKey(id.underlying, id.expiry)) }
 
   /// Returns the first refusal.
   @discardableResult func act(_ signer: PublicKey, _ actions: Action...) -> RejectionCode? {

@@ -14,13 +14,13 @@ final class Ward {
   var house: ClearingHouse { market.house }
   var keys: [PublicKey] { chamber.keys }
   var view: UInt64 = 0
-  /// The blocks that a resharing takes from version 5.
+  /// The blocks that a resharing takes.
   let handover: Height = 4
   /// The keys that take no part in a resharing. One that brings them in or keeps them fails.
   var absent: [PublicKey] = []
 
-  init(_ count: Int = 4, version: ProtocolVersion = newestProtocolVersion, declared: [OperatorData] = []) {
-    chamber = Chamber(count, version: version, declared: declared)
+  init(_ count: Int = 4, declared: [OperatorData] = []) {
+    chamber = Chamber(count, declared: declared)
   }
 
   /// One block; the leaders of views rotate, and those in `down` neither lead nor speak. `report`: who finds whom late.
@@ -43,7 +43,7 @@ final class Ward {
 
   func apply(_ conduct: BlockConduct?, _ transactions: [Transaction] = [], release: Bool = true) {
     market.height += 1
-    let steps = house.rules.changesValidatorsPromptly ? stepsOfHandover() : stepsOfEpoch()
+    let steps = stepsOfHandover()
     market.time += 10 * Duration64.millisecond
     market.house.apply(
       BlockInput(
@@ -76,14 +76,7 @@ final class Ward {
     return next.map(\.key) == keys ? [.scheduleNext, .adopt] : [.scheduleNext]
   }
 
-  /// V6 before version 5: what is approved when an epoch begins is scheduled, and ends an epoch later.
-  private func stepsOfEpoch() -> [MembershipStep] {
-    guard market.height % epoch == 0 else { return [] }
-    let ending: [MembershipStep] = scheduled.isEmpty ? [] : [awaitedInVain.isEmpty ? .adopt : .fail]
-    return ending + (house.nextValidators == nil ? [] : [.schedule])
-  }
-
-  /// From version 5: the blocks in which the change whose turn it is begins and ends.
+  /// The blocks in which the change whose turn it is begins and ends.
   func attempt(down: Set<Int> = []) { for _ in 0...handover { block(down: down) } }
 
   /// To the last block of the epoch; `reporters` say in the middle that everybody in `late` is.

@@ -30,11 +30,9 @@ import Wire
     return sent.map(network.makeBlock().rejection(of:))
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `WORK-1: transfers that fail at the recipient use up the relayer's budget, and no packet is lost`(
-    version: ProtocolVersion
-  ) throws {
-    let pair = LinkedPair(version: version)
+  @Test func `WORK-1: transfers that fail at the recipient use up the relayer's budget, and no packet is lost`() throws
+  {
+    let pair = LinkedPair()
     restOrders(for: pair.bob, on: pair.b)
     let call = [lots(1, pair.a.market.call)]
     pair.accept(call)
@@ -47,7 +45,7 @@ import Wire
       flood(.send(pair.transfer(dollars(50), call)), times: 60, by: pair.alice, on: pair.a).allSatisfy { $0 == nil })
     #expect(pair.deliver(pair.a.certified((0..<60).map { .packet($0, of: pair.id) }), to: pair.b) == nil)
     let answered = try pair.link(on: pair.b).received
-    #expect(version == 2 ? answered == 60 : (1...UInt64(Limits.maxTakenBack / Self.orders)).contains(answered))
+    #expect((1...UInt64(Limits.maxTakenBack / Self.orders)).contains(answered))
     pair.relayAll()
     #expect(try pair.link(on: pair.a).returned == 60 && pair.a.lots(pair.alice.account, pair.a.market.call) == 60)
     pair.expectSound()

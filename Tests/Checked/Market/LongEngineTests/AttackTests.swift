@@ -119,9 +119,8 @@ import Wire
     #expect(try WireReader.decode(TransactionOutcome.self, from: outcome.wireBytes) == outcome)
   }
 
-  /// Only version 5 lets the marks jump to a forward that is far from its index (BASIS-1).
-  @Test(arguments: [10_000, 180_000, 900_000] as [Int64], [5, newestProtocolVersion])
-  func `No price within the limits takes a node down`(range: Int64, version: ProtocolVersion) {
+  @Test(arguments: [10_000, 180_000, 900_000] as [Int64])
+  func `No price within the limits takes a node down`(range: Int64) {
     let far = (start / Duration64.hour + 24 * 365 * 150) * Duration64.hour
     let prices: [Int64] = [1_000, 1_000_000, usd(100), usd(100_000), Limits.maxPrice]
     var listings: [Listing] = []
@@ -140,7 +139,7 @@ import Wire
     let traders = [Market.alice, Market.bob]
     genesis.accounts = traders.map { FundedAccount(account: AccountID($0), amount: Limits.maxDeposits / 2) }
     let market = Market(funds: 1)
-    market.house = ClearingHouse(genesis: genesis, chain: Market.chain, version: version)
+    market.house = ClearingHouse(genesis: genesis, chain: Market.chain, version: newestProtocolVersion)
     market.house.sealGenesis(into: &market.genesisChanges)
     var random = SeededRandom(seed: UInt64(range))
     var fills = 0

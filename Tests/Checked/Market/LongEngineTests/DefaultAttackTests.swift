@@ -1,5 +1,4 @@
 // Attempts to gain by the default of somebody else, or to hide from one's own: each of these once succeeded.
-// As in `LiquidationTests`, the default is version 3.
 
 import Clearing
 import Ledger

@@ -11,15 +11,15 @@ import Wire
 @testable import EngineFixtures
 
 @Suite struct EvidenceTests: EvidenceFixture {
-  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
-  func `PERIOD-1: fast blocks do not shorten a jail term`(version: ProtocolVersion, upgrades: Bool) {
-    let chamber = Chamber(5, version: upgrades ? 2 : version)
+  @Test(arguments: [false, true])
+  func `PERIOD-1: fast blocks do not shorten a jail term`(upgrades: Bool) {
+    let chamber = upgrades ? Chamber(5, version: 2) : Chamber(5)
     let rogue = chamber.bonded(4)
     prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 300)
     chamber.enact()
-    if upgrades, version == 3 { chamber.market.upgradeNow() }
+    if upgrades { chamber.market.upgradeNow() }
     chamber.skip(to: chamber.market.height + 100_001, after: GovernanceLimits.farJailTime - Duration64.minute)
-    #expect(chamber.house.isJailed(rogue) == (version == 3))
+    #expect(chamber.house.isJailed(rogue))
     chamber.skip(to: chamber.market.height + 1, after: Duration64.minute)
     #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == nil)
   }

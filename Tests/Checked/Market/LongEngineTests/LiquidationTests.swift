@@ -7,7 +7,6 @@ import Wire
 @testable import EngineFixtures
 
 /// Alice is short one call of Bob's on 30,000 USD; a rise of the index brings her below her maintenance margin.
-/// Most of these rules end with version 3, so that is the default here. The folder `Risk` tests their successors.
 @Suite struct LiquidationTests: LiquidationFixture {
   // MARK: Book
 
@@ -24,10 +23,9 @@ import Wire
     #expect(market.account(Market.alice)?.orders.count == Limits.maxOpenOrders)
     let stop = TriggerMarket.stop(.buy, 1, at: 300_000, level: 200_000)
     #expect(market.act(Market.alice, .trigger(stop)).status == .executed)
-    for _ in 0..<2 { market.price(160_000) }
     market.checks = true
     market.price(160_000)
-    #expect(stages(market) == [.insolvent])
+    #expect(market.position(Market.alice, call) == 0 && market.account(Market.alice)?.cash == 0)
     #expect(market.account(Market.alice)?.orders.isEmpty == true && market.house.triggers(of: alice).isEmpty)
   }
 }

@@ -9,20 +9,19 @@ import Testing
 @testable import EngineFixtures
 
 @Suite struct SettlementMarkTests: SettlementMarkFixture {
-  @Test(arguments: 1...newestProtocolVersion)
-  func `MARK-1: a late fall that costs little liquidates under version 1 only`(version: ProtocolVersion) {
-    let market: Market = market(version: version, left: 61)
+  @Test func `MARK-1: a late fall that costs little liquidates nobody`() {
+    let market: Market = market(left: 61)
     for _ in 0..<5 { market.price(88_000) }
-    #expect(wasLiquidated(market) == (version == 1))
-    #expect(mark(market, future) == usd(version == 1 ? 88_000 : 99_600))
+    #expect(!wasLiquidated(market))
+    #expect(mark(market, future) == usd(99_600))
     while market.time < Market.friday { market.price(88_000) }
     // The fall of 12,000 lasted a thirtieth of the window.
     #expect(market.house.instrument(future)?.settlementPrice == usd(99_600))
   }
 
-  @Test(arguments: [(1_800, 19_050), (900, 9_512), (180, 1_900), (90, 950), (1, 950)] as [(Int64, Int64)])
-  func `MARK-1: margin covers the open share, and never less than a twentieth`(left: Int64, dollars: Int64) {
-    let initial: Amount? = market(version: 3, left: left).account(Market.alice)?.margin.initial
+  @Test(arguments: [(1_800, 19_050), (900, 9_512), (180, 1_900), (90, 950)] as [(Int64, Int64)])
+  func `MARK-1: margin covers the open share`(left: Int64, dollars: Int64) {
+    let initial: Amount? = market(left: left).account(Market.alice)?.margin.initial
     #expect(initial.map { $0 / usd(1) } == dollars)
   }
 

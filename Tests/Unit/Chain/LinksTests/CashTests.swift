@@ -105,8 +105,8 @@ import Wire
     #expect([1_001, 1_000].map { pair.send(dollars($0)) } == [.overAllowance, nil])
   }
 
-  @Test func `LINK-9: the sponsor lowers at once and raises after a day`() {
-    let pair = LinkedPair(version: 3)
+  @Test func `LINK-9: the sponsor lowers at once and raises after a day`() throws {
+    let pair = LinkedPair()
     func limit(_ outbound: Int64, by signer: Signer) -> RejectionCode? {
       pair.a.run(
         .limit(pair.id, terms: LinkTerms(outbound: dollars(outbound), inbound: 0), peerKey: pair.b.groupKey), by: signer
@@ -116,12 +116,12 @@ import Wire
     #expect(limit(-1, by: pair.sponsor) == .badTerms)
     #expect(limit(10, by: pair.sponsor) == nil)
     #expect(limit(5_000, by: pair.sponsor) == nil)
-    pair.skip(23 * Duration64.hour)
+    try pair.ageRaise(by: 23 * Duration64.hour)
     pair.relayAll()
     #expect(pair.send(dollars(11)) == .overAllowance)
     // A smaller raise keeps the time of the pending one.
     #expect(limit(4_000, by: pair.sponsor) == nil)
-    pair.skip(Duration64.hour)
+    try pair.ageRaise(by: Duration64.hour)
     #expect([4_001, 4_000].map { pair.send(dollars($0)) } == [.overAllowance, nil])
   }
 

@@ -158,26 +158,24 @@ import Wire
 
   @Test(arguments: [true, false])
   func `LINK-8: a parcel that is liquidated in transit goes to the answer's winner`(isAccepted: Bool) throws {
-    let pair = LinkedPair(version: 3)
+    let pair = LinkedPair()
     let future = [lots(1_000, pair.a.market.future)]
     pair.acquire(future)
     if isAccepted { pair.accept(future) }
     #expect(pair.send(dollars(26_000), future) == nil)
     let parcel = try parcel(pair)
     pair.relay(from: pair.a, to: pair.b)
-    let bid = PlaceOrder(instrument: pair.a.market.future, side: .buy, quantity: 1_000, price: dollars(77_000))
-    pair.a.indexPrices[0] = dollars(77_000)
-    pair.a.advance(by: 2 * Duration64.second)
-    #expect(pair.a.send(.place(bid), by: pair.dealer) == nil)
-    for _ in 0..<60 where holdings(parcel, on: pair.a) == future { pair.a.advance(by: 2 * Duration64.second) }
-    #expect(holdings(parcel, on: pair.a) == [])
-    pair.a.advance(by: 4 * Duration64.second)
-
     let winner = isAccepted ? pair.desk : pair.alice.account
-    let (before, left) = (pair.a.cash(winner), pair.a.cash(parcel))
-    #expect(left > 0 && left < dollars(3_000))
+    let before = pair.a.cash(winner)
+    // The fall leaves 3,000 USD, which is below the stop level.
+    pair.a.indexPrices[0] = dollars(77_000)
+    pair.a.advance(by: 6 * Duration64.second)
+    let left = holdings(parcel, on: pair.a)
+    #expect(left != future)
+
     pair.relay(from: pair.b, to: pair.a)
-    #expect(pair.a.cash(winner) == before + left && pair.a.links.parcels.isEmpty)
+    #expect(holdings(winner, on: pair.a) == left && pair.a.links.parcels.isEmpty)
+    #expect(pair.a.cash(winner) == before + dollars(3_000))
     #expect(holdings(pair.bob.account, on: pair.b) == (isAccepted ? future : []))
     pair.expectSound()
   }
@@ -222,21 +220,32 @@ import Wire
     pair.expectSound()
   }
 
-  /// Version 4 keeps a step open throughout the grace after an outage. Version 5 ends it with the first usable price (STOP-10).
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `CHARGE-2: a parcel with an open gain waits for the end of its step`(version: ProtocolVersion) throws {
-    let pair = LinkedPair(version: version)
+  @Test func `CHARGE-2: a parcel with an open gain waits for the end of its step`() throws {
+    let pair = LinkedPair()
     let parcel = try refusedFuture(pair)
+    let before = pair.a.cash(pair.alice.account)
+    pair.a.indexPrices[0] = dollars(101_000)
+    pair.a.publishesPrices = false
+    pair.a.makeDividedRound([dollars(104_000), dollars(4_000)])
+    pair.relay(from: pair.b, to: pair.a)
+    pair.a.restart()
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .stalePrice)
+    pair.a.publishesPrices = true
+    pair.a.advance(by: 2 * Duration64.second)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == nil)
+    #expect(pair.a.links.parcels.isEmpty && pair.a.cash(pair.alice.account) == before + dollars(27_000))
+    pair.expectSound()
+  }
+
+  /// The first usable price after an outage ends the step, although the grace goes on.
+  @Test func `CHARGE-2, STOP-10: a parcel returns with what it has gained in an outage`() throws {
+    let pair = LinkedPair()
+    _ = try refusedFuture(pair)
     let before = pair.a.cash(pair.alice.account)
     pair.a.indexPrices[0] = dollars(101_000)
     pair.skip(11 * Duration64.second)
     pair.relay(from: pair.b, to: pair.a)
     pair.a.restart()
-    if version == 4 {
-      #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .stalePrice)
-      pair.a.advance(by: Duration64.minute)
-      #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == nil)
-    }
     #expect(pair.a.links.parcels.isEmpty && pair.a.cash(pair.alice.account) == before + dollars(27_000))
     pair.expectSound()
   }
@@ -259,31 +268,6 @@ import Wire
     pair.relay(from: pair.b, to: pair.a)
     #expect(holdings(pair.alice.account, on: pair.a) == future && pair.a.links.parcels.isEmpty)
     #expect(pair.a.house.market.portfolios.tables.accounts[AccountKey(parcel)]?.marginCall == false)
-    pair.expectSound()
-  }
-
-  @Test func `LINK-7: a parcel that a haircut has left below its margin is emptied`() throws {
-    let pair = LinkedPair(version: 3)
-    let ether = try #require(InstrumentID(underlying: 1, kind: .future, expiry: pair.a.market.future.expiry, strike: 0))
-    let future = [lots(10_000, ether)]
-    #expect(
-      pair.a.send(.list([Listing(instrument: ether, tick: SimulatedMarket.tick, lot: 1)]), by: pair.a.authority) == nil)
-    pair.a.advance(by: 2 * Duration64.second)
-    pair.acquire(future)
-    #expect(pair.a.trade(pair.a.market.future, lots: 40_000, buyer: pair.dealer, seller: pair.bob) == nil)
-    #expect(pair.send(dollars(10_000), future) == nil)
-    let parcel = try parcel(pair)
-    pair.relay(from: pair.a, to: pair.b)
-    pair.a.indexPrices[0] = dollars(230_000)
-    for _ in 0..<100 where pair.a.house.market.portfolios.tables.accounts[AccountKey(parcel)]?.marginCall == false {
-      pair.a.advance(by: 2 * Duration64.second)
-    }
-    pair.a.advance(by: 20 * Duration64.second)
-    #expect(pair.a.house.defaults.liquidations[AccountKey(parcel)]?.stage == .warned)
-
-    pair.relay(from: pair.b, to: pair.a)
-    #expect(holdings(pair.alice.account, on: pair.a) == future && holdings(parcel, on: pair.a) == [])
-    #expect(!pair.a.house.defaults.liquidations.contains(AccountKey(parcel)))
     pair.expectSound()
   }
 

@@ -20,9 +20,8 @@ import Wire
     return sent.map(network.makeBlock().rejection(of:))
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `WORK-1: an empty parcel pays for the scan of the claims`(version: ProtocolVersion) throws {
-    let pair = LinkedPair(version: version)
+  @Test func `WORK-1: an empty parcel pays for the scan of the claims`() throws {
+    let pair = LinkedPair()
     let call = [lots(1, pair.a.market.call)]
     pair.acquire(call)
     pair.send(dollars(50), call)
@@ -33,25 +32,23 @@ import Wire
       (0..<UInt64(2_000)).map { RecordChange(table: table, key: Int64($0).littleEndianBytes, value: claim) })
     pair.relayAll()
     let refusals = flood(.collect(parcel: parcel), times: 60, by: pair.alice, on: pair.a)
-    #expect(refusals.first == .nothingToClaim && refusals.last == (version == 2 ? .nothingToClaim : .limitReached))
+    #expect(refusals.first == .nothingToClaim && refusals.last == .limitReached)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `WORK-1: a succession pays for its signatures, in this block only`(version: ProtocolVersion) {
-    let pair = LinkedPair(version: version)
+  @Test func `WORK-1: a succession pays for its signatures, in this block only`() {
+    let pair = LinkedPair()
     let succession = pair.b.replaceGroupKey()
     var forged = succession
     forged.height += 1
     let refusals = flood(.rekey(pair.id, forged), times: 140, by: pair.relayer, on: pair.a)
-    #expect(refusals.first == .badSuccession && refusals.last == (version == 2 ? .badSuccession : .limitReached))
+    #expect(refusals.first == .badSuccession && refusals.last == .limitReached)
     #expect(pair.a.run(.rekey(pair.id, succession), by: pair.relayer) == nil)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `WORK-1: every refused request counts`(version: ProtocolVersion) {
-    let pair = LinkedPair(version: version)
+  @Test func `WORK-1: every refused request counts`() {
+    let pair = LinkedPair()
     let refusals = flood(.collect(parcel: pair.desk), times: 800, by: pair.alice, on: pair.a)
-    #expect(refusals.last == (version == 2 ? .unknownAccount : .limitReached))
+    #expect(refusals.last == .limitReached)
   }
 }
 

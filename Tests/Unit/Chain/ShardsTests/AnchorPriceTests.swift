@@ -1,4 +1,4 @@
-// DOUBT-3, DOUBT-7 and SHARD-12. Tests with a version also run under version 2, and show what goes wrong there.
+// The anchor's prices on a shard, and in the shard's forced actions (DOUBT-3, DOUBT-7 and SHARD-12).
 
 import BlockSimulator
 import Clearing
@@ -12,8 +12,6 @@ import Sodium
 import Testing
 
 @Suite struct AnchorPriceTests {
-  private static let versions: [ProtocolVersion] = Array(2...newestProtocolVersion)
-
   /// Alice is long one contract of Bob's on the shard, and each has 100,000 USD there.
   private func trade(_ instrument: InstrumentID, in world: World) {
     for trader in [world.alice, world.bob] { world.fund(trader, dollars(100_000)) }
@@ -30,27 +28,25 @@ import Testing
 
   // MARK: Doubt and grace
 
-  @Test(arguments: versions)
-  func `DOUBT-3 A late forced action takes no cash on a price in doubt`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `DOUBT-3 A late forced action takes no cash on a price in doubt`() {
+    let world = World()
     trade(world.anchor.market.future, in: world)
     forceHome(in: world)
     for _ in 0..<2 { world.anchor.makeDividedRound([dollars(90_000)]) }
     world.deliver()
-    expect(world.shard.messageFailures, is: [version >= 3 ? .stalePrice : nil])
+    expect(world.shard.messageFailures, is: [.stalePrice])
     world.audit()
   }
 
-  @Test(arguments: versions)
-  func `DOUBT-3 A forced action waits out the anchor's grace`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `DOUBT-3 A forced action waits out the anchor's grace`() {
+    let world = World()
     trade(world.anchor.market.future, in: world)
     world.clock.now += seconds(11)
     forceHome(in: world)
     let records = world.anchor.certified(world.names([world.record.messagesSent - 1]))
     world.clock.now += seconds(70)
     expect(world.send(.records(records)), is: nil)
-    expect(world.shard.messageFailures, is: [version >= 3 ? .stalePrice : nil])
+    expect(world.shard.messageFailures, is: [.stalePrice])
   }
 
   @Test func `DOUBT-3 A committee cannot defeat a forced action by withholding prices`() {
@@ -63,9 +59,8 @@ import Testing
     expect(world.shard.send(ShardAction.sendHome(1).request, by: world.alice), is: .stalePrice)
   }
 
-  @Test(arguments: [4, newestProtocolVersion])
-  func `CHARGE-2 A forced action leaves only the gain of an open step behind`(version: ProtocolVersion) throws {
-    let world = World(version: version)
+  @Test func `CHARGE-2, STOP-10 A forced action can take a gain whose step has ended in the grace`() throws {
+    let world = World()
     trade(world.anchor.market.future, in: world)
     world.anchor.indexPrices[0] = dollars(102_000)
     world.anchor.advance(by: seconds(15))
@@ -75,22 +70,20 @@ import Testing
       expect(world.send(.force(shard: world.id, subAccount: 0, .sendHome(amount)), by: world.alice), is: nil)
     }
     world.deliver()
-    // From version 5 the step ends during the shard's grace, so the first request takes the gain and the second finds too
-    // little cash (STOP-10).
-    expect(world.shard.messageFailures, is: version == 4 ? [.stalePrice, nil] : [nil, .badAmount])
+    // The first request takes the gain, so the second finds too little cash.
+    expect(world.shard.messageFailures, is: [nil, .badAmount])
     world.audit()
   }
 
-  @Test(arguments: versions)
-  func `DOUBT-7 A closed shard is not valued at marks in doubt`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `DOUBT-7 A closed shard is not valued at marks in doubt`() {
+    let world = World()
     expect(world.send(.force(shard: world.id, subAccount: 0, .cancelOrders), by: world.alice), is: nil)
     expect(world.send(world.notice(), by: world.watcher), is: nil)
     for _ in 0..<35 { world.anchor.makeDividedRound([dollars(90_000)]) }
-    expect(world.record.status, is: version >= 3 ? .closed : .valuing)
+    expect(world.record.status, is: .closed)
     world.wait(for: .valuing)
     let mark = world.registry.closingMarks(world.id)?.marks.first { $0.instrument == world.anchor.market.future }
-    expect(mark?.price, is: dollars(version >= 3 ? 100_000 : 90_000))
+    expect(mark?.price, is: dollars(100_000))
   }
 
   // MARK: History
@@ -105,16 +98,14 @@ import Testing
     world.deliver()
   }
 
-  @Test(arguments: versions)
-  func `SHARD-12 After a pause in the settlement window a shard has the anchor's marks`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `SHARD-12 After a pause in the settlement window a shard has the anchor's marks`() {
+    let world = World()
     let market = world.anchor.market
     pauseInWindow(world)
     world.audit()
-    for instrument in [market.nearFuture, market.nearCall] where version >= 3 {
+    for instrument in [market.nearFuture, market.nearCall] {
       expect(mark(instrument, on: world.shard), is: mark(instrument, on: world.anchor))
     }
-    expect(mark(market.nearFuture, on: world.shard) == mark(market.nearFuture, on: world.anchor), is: version >= 3)
   }
 
   @Test func `SHARD-12 A what-if query on a shard continues the anchor's mean`() throws {
@@ -132,9 +123,8 @@ import Testing
     #expect(losses[0] > 0 && losses[0] == losses[1])
   }
 
-  @Test(arguments: versions)
-  func `SHARD-12 A shard that saw no crash or outage has the anchor's range and add-on`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `SHARD-12 A shard that saw no crash or outage has the anchor's range and add-on`() {
+    let world = World()
     let steps: [(Timestamp, Int64)] = [
       (24, 100_000), (24, 100_000), (24, 100_000), (1, 70_000), (1, 100_000), (1, 100_000),
     ]
@@ -144,19 +134,18 @@ import Testing
       world.anchor.advance(by: seconds(3))
     }
     world.deliver()
-    // PERIOD-3: after these halts, version 4 has only announced them.
+    // PERIOD-3: after these halts, both are only announced.
     let houses = [world.anchor.house, world.shard.house]
-    let ranges = houses.map { $0.market.oracle.tables.ranges[FeedKey(0)].map { version < 4 ? $0.range : $0.next } ?? 0 }
+    let ranges = houses.map { $0.market.oracle.tables.ranges[FeedKey(0)]?.next ?? 0 }
     let schedules = houses.map { $0.outageReport(of: 0)?.schedule }
-    let addOns = schedules.map { (version < 4 ? $0?.addOnPpm : $0?.nextAddOnPpm) ?? 0 }
+    let addOns = schedules.map { $0?.nextAddOnPpm ?? 0 }
     #expect(ranges[0] > 180_000 && addOns[0] > 0)
-    expect([ranges[0] == ranges[1], addOns[0] == addOns[1]], is: [version >= 3, version >= 3])
+    #expect(ranges[0] == ranges[1] && addOns[0] == addOns[1])
     world.audit()
   }
 
-  @Test(arguments: versions)
-  func `SHARD-12 A shard knows whether the anchor has confirmed a jump`(version: ProtocolVersion) {
-    let world = World(version: version, surfaceMove: 100_000)
+  @Test func `SHARD-12 A shard knows whether the anchor has confirmed a jump`() {
+    let world = World(surfaceMove: 100_000)
     let (anchor, call) = (world.anchor, world.anchor.market.call)
     anchor.publishesPrices = false
     func report(volatility: Int64) {
@@ -173,9 +162,7 @@ import Testing
     for rounds in [[900_000, 900_000], [1_400_000]] as [[Int64]] {
       rounds.forEach(report)
       world.deliver()
-      if version >= 3 || rounds.count == 2 {
-        expect(mark(call, on: world.shard) == mark(call, on: anchor), is: version >= 3)
-      }
+      expect(mark(call, on: world.shard), is: mark(call, on: anchor))
     }
     expect(world.shard.house.market.oracle.tables.smiles[FeedKey(0, call.expiry)]?.fault, is: .jump)
   }

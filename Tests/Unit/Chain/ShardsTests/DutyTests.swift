@@ -17,15 +17,14 @@ import Testing
     expect(world.anchor.send(.transfer(to: world.bob.account, amount: 1), by: trader), is: .stalePrice)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `DUTY-1: a watcher with a stale position stops a forged checkpoint`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `DUTY-1: a watcher with a stale position stops a forged checkpoint`() {
+    let world = World()
     strand(world.watcher, lots: 1, in: world)
     let forged = world.post()
-    expect(world.send(.challenge(forged.id), by: world.watcher), is: version == 2 ? .stalePrice : nil)
+    expect(world.send(.challenge(forged.id), by: world.watcher), is: nil)
     world.vote(.verdict(forged.id, isValid: false))
     world.anchor.advance(by: World.periods.challenge)
-    expect(world.checkpoint(1)?.phase, is: version == 2 ? .accepted : .void)
+    expect(world.checkpoint(1)?.phase, is: .void)
     world.audit()
   }
 
@@ -35,16 +34,15 @@ import Testing
     expect(world.send(.challenge(world.post().id), by: world.watcher), is: .insufficientMargin)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `DUTY-1: a forced action pays its congestion fee, but a deposit still needs prices`(version: ProtocolVersion) {
-    let world = World(version: version)
+  @Test func `DUTY-1: a forced action pays its congestion fee, but a deposit still needs prices`() {
+    let world = World()
     let force = ShardAction.force(shard: world.id, subAccount: 0, .cancelOrders)
     world.send(force, byAll: Array(repeating: world.bob, count: Int(ShardLimits.freeMessagesMax)))
     strand(world.alice, lots: 1, in: world)
     let (fee, before) = (world.record.messageFee, world.insurance)
-    expect(world.send(force, by: world.alice), is: version == 2 ? .stalePrice : nil)
+    expect(world.send(force, by: world.alice), is: nil)
     expect(world.send(.deposit(shard: world.id, amount: 1), by: world.alice), is: .stalePrice)
-    #expect(fee > 0 && world.insurance - before == (version == 2 ? 0 : fee))
+    #expect(fee > 0 && world.insurance - before == fee)
     world.audit()
   }
 
@@ -58,13 +56,9 @@ import Testing
   }
 
   /// Ten contracts are worth all of the trader's 1,000,000 USD, although their margin leaves most of it free.
-  @Test(
-    arguments: [(2, 1, false), (3, 1, true), (3, 7_000, true), (3, 10_000, false)]
-      as [(ProtocolVersion, Quantity, Bool)])
-  func `DUTY-1: a bond needs cash that stale positions cannot lose`(
-    version: ProtocolVersion, lots: Quantity, isPosted: Bool
-  ) {
-    let world = World(version: version)
+  @Test(arguments: [(1, true), (7_000, true), (10_000, false)] as [(Quantity, Bool)])
+  func `DUTY-1: a bond needs cash that stale positions cannot lose`(lots: Quantity, isPosted: Bool) {
+    let world = World()
     strand(world.alice, lots: lots, in: world)
     expect(world.send(.bond(shard: world.id), by: world.alice), is: isPosted ? nil : .stalePrice)
     world.audit()

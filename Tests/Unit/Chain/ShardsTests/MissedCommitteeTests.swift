@@ -7,9 +7,8 @@ import Sodium
 import Testing
 
 @Suite struct MissedCommitteeTests {
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `LINK-12: a deposit arrives after the shard has missed committees and keys`(version: ProtocolVersion) throws {
-    let world = World(version: version)
+  @Test func `LINK-12: a deposit arrives after the shard has missed committees and keys`() throws {
+    let world = World()
     for seat in 0..<2 {
       world.anchor.replaceValidator(at: seat)
       world.anchor.replaceValidator(at: seat + 2)
@@ -18,8 +17,8 @@ import Testing
     world.send(.deposit(shard: world.id, amount: dollars(5)), by: world.alice)
     var refusal: RejectionCode?
     while refusal == nil, case .submit(let delivery) = world.plan() { refusal = world.send(delivery) }
-    expect(refusal, is: version == 2 ? .malformed : nil)
-    expect(world.shard.cash(world.alice.account), is: version == 2 ? 0 : dollars(5))
+    expect(refusal, is: nil)
+    expect(world.shard.cash(world.alice.account), is: dollars(5))
     world.audit()
   }
 

@@ -20,10 +20,9 @@ private struct Resumed {
   var bob: Signer { network.traders[1] }
   var debt: Amount { network.house.market.payoutDebts[bob.account] }
 
-  init(hasSources: Bool = false, version: ProtocolVersion = newestProtocolVersion, attempt: UInt8? = 1) {
+  init(hasSources: Bool = false, attempt: UInt8? = 1) {
     self.hasSources = hasSources
     network = SimulatedNetwork("a", clock: VirtualClock()) {
-      $0.version = version
       $0.market.custody = hasSources ? CustodyTerms(sources: ["bank"]) : nil
     }
     #expect(withdraw(100, by: alice) == nil)
@@ -60,9 +59,9 @@ private struct Resumed {
 }
 
 @Suite struct ReconciliationTests {
-  @Test(arguments: [false, true], [1, newestProtocolVersion])
-  func `RESUME-6 Payouts wait until the custodian has reconciled`(hasSources: Bool, version: ProtocolVersion) {
-    let chain = Resumed(hasSources: hasSources, version: version)
+  @Test(arguments: [false, true])
+  func `RESUME-6 Payouts wait until the custodian has reconciled`(hasSources: Bool) {
+    let chain = Resumed(hasSources: hasSources)
     let network = chain.network
     #expect(chain.withdraw(50, by: chain.alice) == nil)
     #expect([1, 2, Resumed.next].map(chain.isPayable) == [false, nil, false])
@@ -89,9 +88,8 @@ private struct Resumed {
     #expect(network.house.statistics.withdrawals == dollars(350) && network.violations() == [])
   }
 
-  @Test(arguments: [1, newestProtocolVersion])
-  func `RESUME-6 Restored cash stays in its account`(version: ProtocolVersion) {
-    let chain = Resumed(version: version)
+  @Test func `RESUME-6 Restored cash stays in its account`() {
+    let chain = Resumed()
     let (network, bob, friend) = (chain.network, chain.bob, chain.alice.account)
     let order = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 1, price: dollars(100_000))
     let lots = [MovedPosition(instrument: order.instrument, quantity: 1)]
@@ -100,7 +98,7 @@ private struct Resumed {
       .transferPositions(PositionTransfer(account: friend, positions: lots, cash: 1)), .postBond(amount: 1),
       .setMarginMode(collateralised: true), .sealed(Envelope(key: .zero, payload: Array(repeating: 7, count: 400))),
     ]
-    for action in usual + others where action.tag != .sealed || version > 1 {
+    for action in usual + others {
       #expect(network.send(action, by: bob) == .tooEarly)
     }
     #expect(network.send(.cancel(.all), by: bob) == nil)
@@ -192,9 +190,8 @@ private struct Resumed {
   }
 
   /// A stake, a vault and a seat return cash as this lock does.
-  @Test(arguments: [3, newestProtocolVersion])
-  func `RESUME-7 From version 4, cash that returns after the hold pays the debit`(version: ProtocolVersion) {
-    let chain = Resumed(version: version, attempt: nil)
+  @Test func `RESUME-7 Cash that returns after the hold pays the debit`() {
+    let chain = Resumed(attempt: nil)
     let (network, bob) = (chain.network, chain.bob)
     let lock = SwapAction.lock(
       recipient: chain.alice.account, hash: .zero, amount: dollars(500), duration: Duration64.second)
@@ -205,9 +202,9 @@ private struct Resumed {
     #expect(chain.send(.finish) == nil)
     network.advance(by: 3 * Duration64.second)
     #expect(network.send(SwapAction.refund(owner: bob.account, hash: .zero).request, by: bob) == nil)
-    #expect((chain.withdraw(500, by: bob) == nil) == (version == 3))
+    #expect(chain.withdraw(500, by: bob) != nil)
     network.advance(by: Duration64.second)
-    #expect(network.cash(SystemAccount.fees.id) == dollars(version == 3 ? -200 : 100))
+    #expect(network.cash(SystemAccount.fees.id) == dollars(100))
     #expect(chain.debt == 0 && network.violations() == [])
   }
 

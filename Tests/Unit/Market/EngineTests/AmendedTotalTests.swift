@@ -36,9 +36,8 @@ import Wire
     return -risk.held(alice, btc)
   }
 
-  @Test(arguments: [5, newestProtocolVersion])
-  func `Rule 14: a new remainder comes on top of what has filled`(version: ProtocolVersion) {
-    let risk = halfFilled(version: version)
+  @Test func `Rule 14: a new remainder comes on top of what has filled`() {
+    let risk = halfFilled()
     #expect(risk.act(alice, remainder(900)) == nil && soldInAll(risk) == 1_400)
   }
 

@@ -55,12 +55,6 @@ import Testing
     return held
   }
 
-  @Test func `AUCTION-1: under version 1 two owners hold an instrument in auctions for nothing`() {
-    let market: Market = market(version: 1)
-    #expect(secondsHeld(market, trading: false) == 60)
-    for trader in [Market.alice, Market.bob] { #expect(market.account(trader)?.cash == usd(1_000_000)) }
-  }
-
   @Test(arguments: [false, true])
   func `AUCTION-1: they hold it for a tenth of the time, whether or not they trade a lot`(trading: Bool) {
     #expect(secondsHeld(market(), trading: trading) == 6)

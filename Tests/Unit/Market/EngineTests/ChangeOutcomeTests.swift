@@ -117,19 +117,6 @@ import Wire
     return house
   }
 
-  @Test func `CHANGE-6: version 4 has no outcomes`() {
-    let chamber = Chamber(version: 4)
-    #expect(chamber.propose(addition) == nil)
-    #expect(chamber.market.act(chamber.validators[0], .withdrawChange(1)).rejection == nil)
-    #expect(announced(chamber).isEmpty)
-    chamber.agree(addition, 2)
-    for step in [MembershipStep.schedule, .fail, .schedule, .adopt] {
-      chamber.block([step])
-      #expect(announced(chamber).isEmpty)
-    }
-    #expect(chamber.keys.count == 5 && chamber.house.changeOutcomes.isEmpty)
-  }
-
   @Test func `CHANGE-6: outcomes survive their bytes, and are refused when cut short`() throws {
     let failures: [ChangeFailure] = [
       .absent([key(1), key(2)]), .tooFewDealings, .resharingFailed, .withdrawn, .superseded(by: .max), .proposerLeft,

@@ -19,11 +19,10 @@ import Testing
     return market.house.market.oracle.tables.feeds[FeedKey(1)]?.confidence ?? -1
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion])
-  func `COIN-1: rounding the index raises no doubt, but disagreement does`(version: ProtocolVersion) {
-    let market = Market(Market.genesis(), priced: false, version: version)
+  @Test func `COIN-1: rounding the index raises no doubt, but disagreement does`() {
+    let market = Market(Market.genesis(), priced: false)
     let found = stride(from: Price(80_000), to: 81_000, by: 40).map { confidence(of: [$0, $0, $0, $0], in: market) }
-    #expect(found.min() == (version == 3 ? 0 : 1_000_000))
+    #expect(found.min() == 1_000_000)
     #expect(market.house.market.oracle.tables.feeds[FeedKey(1)]?.price == 80_000)
     #expect(confidence(of: [80_000, 80_000, 80_800, 80_800], in: market) == 0)
   }

@@ -63,14 +63,6 @@ import Testing
       market.order(Market.bob, .buy, high, 100, at: 500)?.filled == 0 && market.account(Market.alice)?.orders == [])
   }
 
-  @Test func `W2: before version 4, the call that covers an offer cannot be offered as well`() {
-    let market = Market(Market.genesis(), version: 3)
-    market.act(Market.alice, .setMarginMode(collateralised: true))
-    market.open(100, call, at: 2_000)
-    #expect(market.order(Market.alice, .sell, high, 100, at: 500)?.state == .open)
-    #expect(market.order(Market.alice, .sell, call, 100, at: 2_000)?.error == .insufficientMargin)
-  }
-
   @Test func `W2: an order counts with what it could lose, to the last unit`() {
     // A million less the fee for 11 puts that can each cost 90,000 less the 1,000 that they bring.
     #expect(market.order(Market.alice, .sell, put, 11_200, at: 1_000)?.state == .open)
@@ -103,49 +95,6 @@ import Testing
     market.price(51_000)
     #expect(try #require(margin?.excess) < 0)
     #expect(margin?.maintenance == 0 && margin?.mode == .fullyCollateralised)
-  }
-
-  @Test func `W4: a hedge that a default closes leaves an account with scenarios, until it is covered again`() throws {
-    var genesis = Market.genesis(liquidation: LiquidationParameters())
-    genesis.accounts = [(Market.alice, 1_000_000), (Market.bob, 30_000), (Market.carol, 1_000_000)].map {
-      FundedAccount(account: AccountID($0), amount: usd($1))
-    }
-    let market = Market(genesis, version: 3)
-    market.act(Market.alice, .setMarginMode(collateralised: true))
-    market.order(Market.bob, .sell, call, 1_000, at: 2_000)
-    market.order(Market.alice, .buy, call, 1_000, at: 2_000)
-    market.order(Market.carol, .buy, high, 1_000, at: 500)
-    market.order(Market.alice, .sell, high, 1_000, at: 500)
-    #expect(market.account(Market.alice)?.margin.initial == 0)
-    // Bob cannot pay for 60,000, and his call is closed against hers.
-    for _ in 0..<40 { market.price(160_000) }
-    #expect(market.position(Market.alice, call) == 0 && market.position(Market.alice, high) == -1_000)
-    let naked = try #require(market.account(Market.alice)?.margin)
-    #expect(naked.maintenance > 0 && naked.equity < (market.account(Market.alice)?.cash ?? 0))
-    market.order(Market.carol, .sell, high, 1_000, at: 51_000)
-    #expect(market.order(Market.alice, .buy, high, 1_000, at: 51_000)?.state == .filled)
-    #expect(market.account(Market.alice)?.margin.maintenance == 0)
-    #expect(market.account(Market.alice)?.margin.mode == .fullyCollateralised)
-  }
-
-  @Test func `W4: so does one that closes a put, though what the other can lose has an end`() throws {
-    var genesis = Market.genesis(liquidation: LiquidationParameters())
-    genesis.accounts = [(Market.alice, 20_000), (Market.bob, 30_000), (Market.carol, 1_000_000)].map {
-      FundedAccount(account: AccountID($0), amount: usd($1))
-    }
-    let market = Market(genesis, version: 3)
-    let (far, near) = (Market.option(90_000, .put), Market.option(100_000, .put))
-    market.act(Market.alice, .setMarginMode(collateralised: true))
-    market.order(Market.bob, .sell, near, 1_000, at: 2_000)
-    market.order(Market.alice, .buy, near, 1_000, at: 2_000)
-    market.order(Market.carol, .buy, far, 1_000, at: 500)
-    market.order(Market.alice, .sell, far, 1_000, at: 500)
-    #expect(market.account(Market.alice)?.margin.initial == 0)
-    for _ in 0..<40 { market.price(40_000) }
-    #expect(market.position(Market.alice, near) == 0 && market.position(Market.alice, far) == -1_000)
-    // 90,000 can be lost, and she has less.
-    let margin = try #require(market.account(Market.alice)?.margin)
-    #expect(margin.maintenance > 0 && margin.equity < (market.account(Market.alice)?.cash ?? 0))
   }
 
   @Test func `W3: few instruments and orders, and no combos`() {

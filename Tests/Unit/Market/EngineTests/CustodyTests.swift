@@ -175,12 +175,11 @@ import Wire
   }
 
   /// Whoever asked for all of a day at its beginning, and took it back at its end, kept everybody in for nothing.
-  @Test(arguments: 1...newestProtocolVersion)
-  func `CUSTODY-6: what can be taken back is in nobody's way, and half of a day is for what does not wait`(
-    version: ProtocolVersion
-  ) throws {
-    let market = market(version: version)
-    if version >= 2 { market.decide(.parameter(ParameterValue(.instantOutflowPercent, 1_000))) }
+  @Test func `CUSTODY-6: what can be taken back is in nobody's way, and half of a day is for what does not wait`()
+    throws
+  {
+    let market = market()
+    market.decide(.parameter(ParameterValue(.instantOutflowPercent, 1_000)))
     for trader in [Market.alice, Market.bob, Market.carol] { #expect(withdraw(market, 500, by: trader) == nil) }
     market.time += 5 * second
     #expect(market.act(Market.alice, .cancelWithdrawal(number: 1)).rejection == nil)
@@ -192,9 +191,9 @@ import Wire
     #expect(isAuthorised(2) == true && isAuthorised(3) == false)
     for trader in Self.others.dropLast() { #expect(withdraw(market, 99, by: trader) == nil) }
     let last = try #require(Self.others.last)
-    #expect(withdraw(market, 99, by: last) == (version == 1 ? .dailyLimit : nil))
+    #expect(withdraw(market, 99, by: last) == nil)
     // OUTFLOW-1: it waits instead, so it can be taken back.
-    if version >= 2 { #expect(market.act(last, .cancelWithdrawal(number: 9)).rejection == nil) }
+    #expect(market.act(last, .cancelWithdrawal(number: 9)).rejection == nil)
     // The next day begins with it, also on a node that has restarted.
     market.house.rebuildIndices()
     market.time = (market.time / Self.day + 1) * Self.day

@@ -1,5 +1,4 @@
 // Attempts to gain by the default of somebody else, or to hide from one's own: each of these once succeeded.
-// As in `LiquidationTests`, the default is version 3.
 
 import Clearing
 import Ledger
@@ -23,38 +22,42 @@ import Testing
 
   // MARK: Taking over
 
-  /// In the second between expiry and settlement nothing could change hands, and the reward was paid all the same.
-  /// Under version 2 it takes a far larger rise, of which only the last 27 of 89 seconds count (MARK-1).
-  @Test(arguments: [(1, 115_000), (2, 202_000)] as [(ProtocolVersion, Int64)])
-  func `LIQ-7: nobody is paid for positions that await settlement`(version: ProtocolVersion, index: Int64) throws {
-    let market = Market(Market.genesis(funds: 30_000, liquidation: tests.rules()), version: version)
-    market.checks = false
-    market.time = Market.friday - 90 * second
-    for _ in 0..<62 { market.price(100_000) }
-    market.checks = true
-    tests.enrich(market, Market.carol, 1_000_000)
-    market.order(Market.alice, .sell, call, 1_000, at: 2_000)
-    market.order(Market.bob, .buy, call, 1_000, at: 2_000)
-    while market.time < Market.friday - second { market.price(index) }
-    #expect(tests.record(market)?.stage == .auction)
-    market.time = Market.friday
-    market.submit()
-    #expect(market.house.instrument(call)?.state == .settling)
-    let equity = try #require(margin(market)?.equity)
-    #expect(bid(market) == .stalePrice)
-    #expect(equity > 0 && margin(market)?.equity == equity)
+  /// In the second between expiry and settlement nothing can change hands, so no reward is due for it.
+  @Test func `LIQ-7, STOP-7: nobody is paid for positions that await settlement`() throws {
+    let soon = start + 2 * Duration64.hour
+    let expiring = Market.future(expiry: soon)
+    let venue = RiskMarket(funds: [21_000, 1_000_000, 1_000_000], listing: [expiring])
+    venue.price(100_000, every: 5_282)
+    venue.price(100_000, rounds: 190, every: 10)
+    for id in [expiring, venue.btc] { venue.trade(Market.alice, 1_000, id) }
+    venue.price(100_000, rounds: 10)
+    venue.price(92_000, rounds: 6)
+    #expect(venue.stage(Market.alice) == .auction)
+    venue.market.time = soon
+    venue.block()
+    #expect(venue.market.house.instrument(expiring)?.state == .settling)
+    try expectBidToLeave(expiring, in: venue.market)
   }
 
-  @Test(arguments: [InstrumentState.auction, .postOnly, .reduceOnly, .halted], 3...newestProtocolVersion)
-  func `LIQ-7, LIQ-10, INV-22, HALT-8: a default ends in any state, and only a halt stops bids`(
-    _ state: InstrumentState, version: ProtocolVersion
-  ) throws {
-    let market = tests.short(tests.rules(insurance: 10_000), version: version)
+  /// Carol bids for all of Alice's account. She gets none of this position, and at most 30 % of the margin that she frees (STOP-4).
+  private func expectBidToLeave(_ id: InstrumentID, in market: Market) throws {
+    let (before, held) = (try #require(margin(market)), market.position(Market.alice, id))
+    #expect(bid(market) == nil)
+    let after = try #require(margin(market))
+    #expect(market.position(Market.carol, id) == 0 && market.position(Market.alice, id) == held)
+    let (reward, freed) = (before.equity - after.equity, before.maintenance - after.maintenance)
+    #expect(reward > 0 && reward <= freed * 30 / 100)
+  }
+
+  @Test(arguments: [InstrumentState.auction, .postOnly, .reduceOnly, .halted])
+  func `LIQ-7, STOP-6, HALT-8: a default ends in any state, and only a halt stops bids`(_ state: InstrumentState) throws
+  {
+    let market = tests.short(tests.rules(insurance: 10_000))
     let level = tests.callLevel(market)
     tests.enrich(market, Market.carol, 1_000_000)
     for _ in 0..<5 { market.price(level) }
     #expect(market.act(Market.authority, .setState(call, state)).status == .executed)
-    let taken: Quantity = state == .halted && version >= 4 ? 0 : 100
+    let taken: Quantity = state == .halted ? 0 : 100
     #expect(bid(market, 100_000) == (taken == 0 ? .instrumentNotOpen : nil))
     #expect(market.position(Market.carol, call) == -taken && market.position(Market.alice, call) == taken - 1_000)
     _ = tests.gap(market)
@@ -62,10 +65,9 @@ import Testing
   }
 
   /// A millionth was a whole lot of every position: all of the hedge, and a tenth of what it hedged.
-  @Test(arguments: 3...newestProtocolVersion)
-  func `LIQ-7, INV-11: no bid takes the hedge away`(version: ProtocolVersion) throws {
+  @Test func `LIQ-7, INV-11: no bid takes the hedge away`() throws {
     let (sold, hedge) = (Market.option(110_000), Market.option(90_000))
-    let market = Market(Market.genesis(funds: 30_000, liquidation: tests.rules()), version: version)
+    let market = Market(Market.genesis(funds: 30_000, liquidation: tests.rules()))
     tests.enrich(market, Market.bob, 1_000_000)
     tests.enrich(market, Market.carol, 1_000_000)
     market.order(Market.bob, .buy, sold, 1_000, at: 400)
@@ -86,26 +88,20 @@ import Testing
   // MARK: Backstop
 
   /// A lot was taken where a thousandth of one was offered for.
-  @Test func `LIQ-8: nobody in the backstop takes more than the offer`() throws {
+  @Test(arguments: [1_000, 5_000] as [Int64])
+  func `LIQ-8: nobody in the backstop takes more than the offer`(limit: Int64) throws {
     let market = tests.short(tests.rules())
     tests.enrich(market, Market.carol, 5_000_000)
-    #expect(market.act(Market.carol, .backstop(limit: usd(1_000))).status == .executed)
-    var level: Int64 = 110_000
-    repeat {
-      level += 250
-      market.price(level)
-    } while level < 130_000 && (margin(market).map { $0.equity * 4 > $0.maintenance } ?? false)
-    for _ in 0..<3 { market.price(level) }
-    #expect(tests.record(market)?.stage == .backstop)
-    #expect(market.position(Market.carol, call) == 0)
-    // A lot needs about two thousand.
-    market.act(Market.carol, .backstop(limit: usd(5_000)))
-    market.price(level)
-    #expect([-100, -200].contains(market.position(Market.carol, call)))
+    #expect(market.act(Market.carol, .backstop(limit: usd(limit))).status == .executed)
+    // Alice has 4,000 left, which is below her stop level. A lot needs about two thousand of margin.
+    market.price(128_000)
+    #expect(tests.stages(market).contains(.backstop))
+    #expect(market.position(Market.carol, call) == (limit == 1_000 ? 0 : -200))
+    #expect(try #require(margin(market, Market.carol)).maintenance <= usd(limit))
   }
 
   /// A part of a lot would have cured her, so nobody took anything, and the other side was closed instead.
-  @Test func `LIQ-8, LIQ-10: where the backstop can take the last lot nobody is torn up`() {
+  @Test func `LIQ-8, STOP-5: where the backstop can take the last lot nobody is torn up`() {
     let market = tests.short(tests.rules(), lots: 100)
     tests.enrich(market, Market.carol, 5_000_000)
     #expect(market.act(Market.carol, .backstop(limit: usd(1_000_000))).status == .executed)
@@ -116,45 +112,42 @@ import Testing
     #expect(market.position(Market.carol, call) == -100 && market.position(Market.bob, call) == 100)
   }
 
-  @Test(arguments: [0, 1_000_000] as [Int64], 3...newestProtocolVersion)
-  func `LIQ-8: the backstop takes over for a reward, and for none it does not`(
-    _ insurance: Int64, version: ProtocolVersion
-  ) throws {
-    let market = tests.short(tests.rules(insurance: insurance), version: version)
+  @Test(arguments: [0, 1_000_000] as [Int64])
+  func `LIQ-8: the backstop takes over for a reward, and for none it does not`(_ insurance: Int64) throws {
+    let market = tests.short(tests.rules(insurance: insurance))
     tests.enrich(market, Market.carol, 5_000_000)
     market.act(Market.carol, .backstop(limit: usd(1_000_000)))
     let before = try #require(margin(market, Market.carol)?.equity)
     for _ in 0..<3 { market.price(160_000) }
-    #expect(margin(market)?.equity.signum() == (version == 3 ? -1 : 0) || insurance > 0)
+    #expect(margin(market)?.equity == 0)
     #expect((market.position(Market.carol, call) < 0) == (insurance > 0))
     let gained = try #require(margin(market, Market.carol)?.equity) - before
     #expect((gained > 0) == (insurance > 0))
-    // In its first turns the fund offers a few thirtieths of the margin, also to the backstop. It paid all of it at once, and
-    // whoever owned a debtor, the other side and a backstop had it.
-    #expect(gained < usd(5_000))
+    // A debtor's sale costs the funds at most a tenth of its maintenance margin, which is below 30,000 (STOP-4). Otherwise
+    // whoever owned a debtor, the other side and a backstop could drain them.
+    #expect(gained < usd(3_000))
   }
 
-  /// A debt that gains did not cover took them again in each round, and so the winners' own money.
-  /// From version 3 the limit is the maintenance margin of both holders (DEFAULT-6).
-  @Test(arguments: [2, 3] as [ProtocolVersion]) func `LIQ-11: no gain is cut twice`(version: ProtocolVersion) {
-    let market = tests.expired(tests.rules(), gaining: 50, version: version)
-    var cut: Amount = 0
-    for _ in 0..<5 {
-      market.price(160_000)
-      cut += tests.layers(market)[8] ?? 0
-    }
-    let margins = [Market.bob, Market.carol].reduce(0) { $0 + (margin(market, $1)?.maintenance ?? 0) }
-    #expect(cut == (version == 2 ? usd(3_000) : margins) && market.house.funds().claims == cut)
-    #expect(tests.record(market)?.stage == .debt)
+  /// A debt that took gains again in each round would take the winners' own money.
+  @Test func `CHARGE-4: no gain is charged twice`() {
+    let venue = RiskMarket()
+    venue.trade(Market.alice, 1_000, venue.btc, with: Market.bob)
+    venue.trade(Market.bob, 1_000, venue.eth)
+    // Alice loses 40,000 and has 20,000. Bob's later gain of 1,000 has nothing to do with her.
+    venue.price(60_000)
+    venue.price(60_000, eth: 5_000, rounds: 5)
+    #expect(venue.paid(by: Market.bob) == usd(20_000) && venue.equity(Market.bob) == usd(1_021_000))
   }
 
   // MARK: Hiding
 
   /// One lot of an underlying that validators disagree about, and nothing else its owner held was liquidated.
   @Test(arguments: [1, 200_000] as [Quantity])
-  func `LIQ-2: an index in doubt protects its holder only as far as it matters`(_ lots: Quantity) {
+  func `STOP-2: an index in doubt protects no position in another underlying, however much its holder has of it`(
+    _ lots: Quantity
+  ) {
     let ether = Market.option(4_000, underlying: 1)
-    let market = Market(Market.genesis(funds: 40_000, liquidation: tests.rules()), version: 3)
+    let market = Market(Market.genesis(funds: 40_000, liquidation: tests.rules()))
     for trader in [Market.bob, Market.carol] { tests.enrich(market, trader, 5_000_000) }
     market.order(Market.bob, .sell, ether, lots, at: 10)
     #expect(market.order(Market.alice, .buy, ether, lots, at: 10)?.state == .filled)
@@ -163,19 +156,18 @@ import Testing
     for _ in 0..<4 {
       market.time += second
       let inputs = Market.validators.enumerated().map { place, validator in
-        let said = market.observation(140_000, place < 2 ? 4_000 : 4_100)
+        let said = market.observation(160_000, place < 2 ? 4_000 : 4_100)
         return market.input(market.transaction(validator, [.observe(said)]))
       }
       market.block(inputs)
     }
-    #expect(margin(market).map { $0.equity < $0.maintenance } == true)
-    #expect(market.house.statistics.liquidations == (lots == 1 ? 1 : 0))
+    #expect(market.position(Market.alice, call) > -1_000 && market.position(Market.alice, ether) == lots)
   }
 
   /// Whoever bid for a debtor got the other positions at a mark that validators no longer agreed about, and the whole reward.
-  @Test func `LIQ-2, LIQ-6, LIQ-7: what has no fresh price changes hands when it has one again`() throws {
+  @Test func `LIQ-2, STOP-7: what has no fresh price changes hands when it has one again`() throws {
     let ether = Market.option(4_000, underlying: 1)
-    let market = Market(Market.genesis(funds: 40_000, liquidation: tests.rules()), version: 3)
+    let market = Market(Market.genesis(funds: 40_000, liquidation: tests.rules()))
     for trader in [Market.bob, Market.carol] { tests.enrich(market, trader, 5_000_000) }
     for (buyer, option, price) in [(Market.alice, ether, 10), (Market.bob, call, 2_000)]
       as [(PublicKey, InstrumentID, Int64)]
@@ -191,22 +183,17 @@ import Testing
           return market.input(market.transaction(validator, [.observe(said)]))
         })
     }
-    for _ in 0..<6 { round(135_000, agreed: false) }
-    #expect((tests.record(market)?.stage.rawValue ?? 0) >= LiquidationStage.auction.rawValue)
-    let before = try #require(margin(market))
-    #expect(bid(market) == nil)
-    let after = try #require(margin(market))
-    #expect(market.position(Market.carol, call) < 0 && market.position(Market.carol, ether) == 0)
-    #expect(market.position(Market.alice, ether) == 1_000)
-    #expect(after.maintenance < before.maintenance && after.equity < before.equity)
-    for _ in 0..<100 { round(200_000, agreed: false) }
+    for _ in 0..<6 { round(130_000, agreed: false) }
+    #expect(tests.record(market)?.stage == .auction)
+    try expectBidToLeave(ether, in: market)
+    for _ in 0..<3 { round(250_000, agreed: false) }
     #expect(market.position(Market.alice, call) == 0 && market.position(Market.alice, ether) == 1_000)
-    for _ in 0..<100 { round(200_000, agreed: true) }
-    #expect(tests.record(market) == nil)
+    for _ in 0..<3 { round(250_000, agreed: true) }
+    #expect(market.position(Market.alice, ether) == 0 && tests.record(market) == nil)
   }
 
   /// Who was short by prices that validators did not agree about was sold out at good ones, unless there was the whole buffer.
-  @Test func `LIQ-1, Y5: nobody is liquidated who was below the margin in doubtful rounds only`() {
+  @Test func `STOP-3, Y5: nobody is liquidated who was below the margin in doubtful rounds only`() {
     let market = tests.short(tests.rules())
     let covered = tests.callLevel(market) - 500
     market.price(covered)
@@ -220,7 +207,7 @@ import Testing
           return market.input(market.transaction(validator, [.observe(said)]))
         })
     }
-    #expect(tests.record(market)?.stage == .book)
+    #expect(tests.stages(market).isEmpty)
     for _ in 0..<3 {
       market.price(covered)
       #expect(tests.stages(market).isEmpty)
@@ -230,17 +217,13 @@ import Testing
   }
 
   /// Orders and stops were cancelled before anybody looked whether that was still needed.
-  @Test func `LIQ-1, STAGE-2: who was paid in time keeps the orders`() {
+  @Test func `STOP-3: who was paid in time keeps the orders`() {
     let market = tests.short(tests.rules())
     tests.enrich(market, Market.bob, 100_000)
     market.order(Market.alice, .buy, call, 100, at: 10)
     let level = tests.callLevel(market)
-    market.time += second
-    let said = market.observation(level, 4_000)
-    var inputs = Market.validators.map { market.input(market.transaction($0, [.observe(said)])) }
-    inputs.append(market.input(market.transaction(Market.bob, [.transfer(to: alice, amount: usd(50_000))])))
-    market.block(inputs)
-    #expect(tests.record(market)?.stage == .book)
+    #expect(tests.record(market)?.stage == .warned)
+    #expect(market.act(Market.bob, .transfer(to: alice, amount: usd(50_000))).rejection == nil)
     market.price(level)
     #expect(tests.record(market) == nil && market.account(Market.alice)?.orders.count == 1)
   }
@@ -248,17 +231,18 @@ import Testing
   // MARK: Work
 
   /// Thirty-two accounts had their turn in a block, however little they held: who owed much hid behind many who owed little.
-  @Test func `LIQ-2: two hundred small accounts are looked at in one block`() {
+  @Test func `STOP-8: two hundred small accounts are cured in one block`() {
     var genesis = Market.genesis(funds: 30_000, liquidation: tests.rules())
     let small = (0..<200).map { key(1_000 + UInt64($0)) }
     genesis.accounts += small.map { FundedAccount(account: AccountID($0), amount: usd(3_000)) }
     genesis.accounts[1].amount = usd(10_000_000)
-    let market = Market(genesis, version: 3)
+    let market = Market(genesis)
     market.checks = false
     market.order(Market.bob, .buy, call, 100 * Quantity(small.count), at: 2_000)
     for seller in small { #expect(market.order(seller, .sell, call, 100, at: 2_000)?.state == .filled) }
-    for _ in 0..<3 { market.price(130_000) }
-    #expect(market.result.events.count { if case .liquidation = $0.kind { true } else { false } } == small.count)
+    // Each has 200 left, which is below its stop level.
+    market.price(130_000)
+    #expect(small.allSatisfy { market.position($0, call) == 0 })
   }
 
   /// The part of each was less than a lot of every position, and nothing was left for who could take more.
@@ -266,61 +250,58 @@ import Testing
     #expect(moves(lots: 50).contains { $0 > 0 })
   }
 
-  /// Of more positions than a block tears up, the holders of the first ones paid for all.
-  @Test func `LIQ-10: who is torn up later pays the same`() {
-    let count = Limits.maxTornInstruments + 2
-    let (market, sold) = seller(of: (0..<count).map { 100_000 + 100 * Int64($0) }, [.call], funds: 300_000)
+  /// The holders of the contracts that are torn up first must not pay for all.
+  @Test func `CHARGE-4: who is torn up later pays the same share of its gain`() throws {
+    let (market, sold) = seller(of: (0..<66).map { 100_000 + 100 * Int64($0) }, [.call], funds: 300_000)
     trade(market, sold.dropLast(2), to: Market.bob)
-    tests.enrich(market, Market.carol, 1_000_000)
     trade(market, sold.suffix(2), to: Market.carol)
-    var paid: [AccountID: Amount] = [:]
-    for _ in 0..<40 {
-      market.price(160_000)
-      for event in market.result.events {
-        if case .waterfall(_, 7, let payer, let amount) = event.kind { paid[payer, default: 0] += amount }
-      }
-    }
+    let winners = [Market.bob, Market.carol]
+    let before = try winners.map { try #require(margin(market, $0)).equity }
+    market.price(160_000)
     #expect(market.account(Market.alice)?.positions.isEmpty == true && tests.record(market) == nil)
-    let (bob, carol) = (paid[AccountID(Market.bob)] ?? 0, paid[AccountID(Market.carol)] ?? 0)
-    #expect(carol > 0 && abs(bob / Int64(count - 2) - carol / 2) < usd(1))
-  }
-
-  /// Half of her positions were torn up when the price came back. In that block she could send away what the fund had paid.
-  @Test func `LIQ-9: what others paid for an account comes back before it can leave`() throws {
-    let strikes = (0..<2 * Limits.maxTornInstruments).map { 100_000 + 10 * Int64($0) }
-    let (market, sold) = seller(of: strikes, [.call], funds: 316_000, insurance: 1_000_000)
-    trade(market, sold, to: Market.bob)
-    // The house acts at the beginning of a second, before its prices are there.
-    while tests.record(market)?.covered ?? 0 == 0, market.height < 200 {
-      market.price(160_000, after: 0)
-      market.time += second
-      market.block([])
+    var paid: [AccountID: Amount] = [:]
+    for case .waterfall(_, 7, let payer, let amount) in market.result.events.map(\.kind) {
+      paid[payer, default: 0] += amount
     }
-    let covered = try #require(tests.record(market)?.covered)
-    #expect(covered > usd(400_000) && market.account(Market.alice)?.positions.count == Limits.maxTornInstruments)
-    let fund = tests.cash(market, .insurance)
-    let said = market.observation(100_000, 4_000)
-    var inputs = Market.validators.map { market.input(market.transaction($0, [.observe(said)])) }
-    inputs.append(
-      market.input(market.transaction(Market.alice, [.transfer(to: AccountID(Market.carol), amount: usd(254_000))])))
-    market.block(inputs)
-    #expect(market.result.outcomes.last?.rejection == .badAmount)
-    #expect(tests.record(market) == nil && tests.cash(market, .insurance) - fund > usd(254_000))
+    let sharesPpm = try zip(winners, before).map { winner, equity in
+      let charge = try #require(paid[AccountID(winner)])
+      let kept = try #require(margin(market, winner)).equity - equity
+      return charge * 1_000_000 / (kept + charge)
+    }
+    #expect(sharesPpm[0] > 0 && abs(sharesPpm[0] - sharesPpm[1]) <= 1)
   }
 
-  /// What somebody bid for and could not carry was moved and taken back, thousands of positions, and left none for others.
+  /// Alice's ETH has no usable price when the fund pays her debt of 16,000. It comes back with a gain of 8,000, which she tries
+  /// to send away in the same block.
+  @Test func `CHARGE-5: what others paid for an account comes back before it can leave`() {
+    let venue = RiskMarket(funds: [24_000, 1_000_000, 1_000_000], insurance: 100_000)
+    venue.trade(Market.alice, 1_000, venue.btc)
+    venue.trade(Market.alice, 5_000, venue.eth)
+    venue.disputed = [FeedKey(1), FeedKey(1, venue.eth.expiry)]
+    venue.price(60_000)
+    #expect(venue.insurance == usd(84_000) && venue.held(Market.alice, venue.eth) == 5_000)
+    venue.disputed = []
+    let gift = venue.market.transaction(Market.alice, [.transfer(to: AccountID(Market.carol), amount: usd(1_000))])
+    venue.price(60_000, eth: 5_600, with: [gift])
+    #expect(venue.equity(Market.carol) == usd(1_000_000) && venue.equity(Market.alice) == 0)
+    #expect(venue.insurance == usd(92_000) && venue.stage(Market.alice) == nil)
+  }
+
+  /// Bids that cannot be carried must not use up the positions that a block's takeovers may move.
   @Test func `Rule 5, LIQ-7: bids without margin do not keep everybody busy`() {
     let (market, sold) = seller(of: (0..<300).map { 85_000 + 100 * $0 }, [.call, .put], funds: 2_000_000)
     trade(market, sold, to: Market.bob)
     let poor = key(77)
     tests.enrich(market, poor, 100)
-    for _ in 0..<4 { market.price(160_000) }
+    for _ in 0..<5 { market.price(150_000) }
+    #expect(tests.record(market)?.stage == .auction)
     // A lot of each of six hundred positions.
     let crumb = Action.bid(LiquidationBid(account: alice, share: 1, leastReward: 0))
-    market.submit(market.transaction(poor, Array(repeating: crumb, count: Limits.maxBidsOfOwner)))
-    let errors = market.result.outcomes.first?.errors.map(\.code) ?? []
-    #expect(errors.count == Limits.maxBidsOfOwner)
-    #expect(errors.first == .insufficientMargin && errors.last == .limitReached)
-    #expect(market.account(poor)?.positions.isEmpty == true)
+    market.submit(
+      market.transaction(poor, Array(repeating: crumb, count: Limits.maxBidsOfOwner)),
+      market.transaction(Market.carol, [crumb]))
+    let errors = market.result.outcomes.map { $0.errors.map(\.code) }
+    #expect(errors[0].count == Limits.maxBidsOfOwner && errors[0].first == .insufficientMargin && errors[1].isEmpty)
+    #expect(market.account(poor)?.positions.isEmpty == true && market.account(Market.carol)?.positions.count == 600)
   }
 }

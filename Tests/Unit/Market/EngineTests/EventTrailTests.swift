@@ -64,12 +64,11 @@ import Testing
     #expect(market.position(Market.alice, future) == 0)
   }
 
-  /// Slices with their fee, a bid with its reward, an insolvency that the fund pays bidders for, and tearing up.
-  @Test(arguments: 3...newestProtocolVersion)
-  func `Every payment of a liquidation is an event`(version: ProtocolVersion) {
+  /// Slices with their fee, a bid with its reward, a debt that the fund pays, and a tear-up.
+  @Test func `Every payment of a liquidation is an event`() {
     var rules = LiquidationParameters()
     rules.insurance = usd(200_000)
-    let market = Market(Market.genesis(funds: 60_000, liquidation: rules), version: version)
+    let market = Market(Market.genesis(funds: 60_000, liquidation: rules))
     var book = CashBook()
     book.cash = balances(market)
     func check(_ line: Int = #line) {
@@ -98,11 +97,8 @@ import Testing
     }
     #expect(market.position(Market.alice, future) > -500)
     act(Market.carol, .bid(LiquidationBid(account: alice, share: 100_000, leastReward: 1)))
-    for round in 0..<(version == 3 ? 40 : 1) {
-      market.price(180_000)
-      check()
-      if round == 20 { act(Market.bob, .bid(LiquidationBid(account: alice, share: 300_000, leastReward: 1))) }
-    }
+    market.price(180_000)
+    check()
     #expect(market.account(Market.alice)?.positions.isEmpty == true && book.cash[alice] == 0)
   }
 

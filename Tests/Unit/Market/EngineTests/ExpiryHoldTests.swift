@@ -15,12 +15,11 @@ import Testing
     market.house.trading.tables.instruments[future].flatMap { $0.state == .settled ? $0.settlementPrice : nil }
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `CLOCK-2: a clock that is days ahead for seconds settles nothing`(version: ProtocolVersion) {
-    let market = Market(Market.genesis(), version: version)
+  @Test func `CLOCK-2: a clock that is days ahead for seconds settles nothing`() {
+    let market = Market(Market.genesis())
     market.price(after: 4 * Duration64.day + Duration64.hour)
     for _ in 0..<10 { market.price() }
-    #expect(price(in: market) == (version == 3 ? nil : usd(100_000)))
+    #expect(price(in: market) == nil)
   }
 
   @Test func `CLOCK-2: after downtime it settles unattended, at the price from before`() {

@@ -15,7 +15,7 @@ private final class LockedWithdrawals {
   /// What released verifiers have accepted so far.
   private(set) var paid: Set<UInt64> = []
 
-  init(version: ProtocolVersion, upgrades: Bool = false) {
+  init(version: ProtocolVersion = newestProtocolVersion, upgrades: Bool = false) {
     var genesis = Market.genesis()
     genesis.custody = CustodyTests.terms()
     sealed = SealedMarket(genesis, version: version)
@@ -52,22 +52,22 @@ private final class LockedWithdrawals {
 }
 
 @Suite struct HeaderTimeTests {
-  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
-  func `CUSTODY-9: what verifies in a waiting block is never refunded`(version: ProtocolVersion, restarts: Bool) {
-    let locked = LockedWithdrawals(version: version)
+  @Test(arguments: [false, true])
+  func `CUSTODY-9: what verifies in a waiting block is never refunded`(restarts: Bool) {
+    let locked = LockedWithdrawals()
     for span in [10 * second, 1, second] {
       locked.wait(span)
       if restarts { locked.sealed.restart() }
     }
     locked.open()
-    #expect(locked.paidAndRefunded == (version == 3 ? [] : [2]))
+    #expect(locked.paidAndRefunded.isEmpty)
     // The first request keeps its turn, and is counted once.
     #expect(locked.sealed.house.withdrawal(1)?.payableFrom == locked.sealed.market.time)
     #expect(locked.sealed.house.custody.tables.outflows[AccountKey(SystemAccount.withdrawals.id)]?.amount == usd(500))
   }
 
   @Test func `CUSTODY-9: a postponement that is rolled back makes no withdrawal fall due twice`() {
-    let locked = LockedWithdrawals(version: 3)
+    let locked = LockedWithdrawals()
     let market = locked.sealed.market
     market.time += 10 * second
     let waiting = BlockInput(height: market.height + 1, timestamp: market.time, transactions: [])
@@ -88,7 +88,7 @@ private final class LockedWithdrawals {
   }
 
   @Test func `CUSTODY-9: a rolled-back waiting block postpones nothing`() {
-    let sealed = LockedWithdrawals(version: newestProtocolVersion).sealed
+    let sealed = LockedWithdrawals().sealed
     let (before, start) = (sealed.house.withdrawal(1), sealed.market.time)
     sealed.market.time += Duration64.hour
     sealed.market.block([], release: false)
@@ -103,7 +103,7 @@ private final class LockedWithdrawals {
   }
 
   @Test func `CUSTODY-9: a resumed chain decides on what its predecessor left waiting`() {
-    let locked = LockedWithdrawals(version: newestProtocolVersion)
+    let locked = LockedWithdrawals()
     locked.wait(10 * second)
     let sealed = locked.sealed
     var changes: [RecordChange] = []

@@ -1,4 +1,4 @@
-// Which standby takes which seat from version 5, and what a change does to the measures of health (HEAL-1, HEAL-2, CHANGE-7).
+// Which standby takes which seat, and what a change does to the measures of health (HEAL-1, HEAL-2, CHANGE-7).
 
 import Clearing
 import Governance
@@ -10,8 +10,8 @@ import Testing
 
 @Suite struct HealingTests {
   /// Each letter is the operator of one seat.
-  private func ward(_ operators: String, version: ProtocolVersion = newestProtocolVersion) -> Ward {
-    Ward(operators.count, version: version, declared: operators.map { OperatorData(operatorName: String($0)) })
+  private func ward(_ operators: String) -> Ward {
+    Ward(operators.count, declared: operators.map { OperatorData(operatorName: String($0)) })
   }
 
   /// Runs a whole epoch in which the validator in this seat says nothing.
@@ -37,13 +37,12 @@ import Testing
     #expect(ward.standby(failing)?.restEpochs == 2 && ward.house.health(of: failing) == nil)
   }
 
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `HEAL-1 HEAL-2: D's seat goes to D's standby, although A's was ready first`(version: ProtocolVersion) {
-    let ward = ward("ABCD", version: version)
+  @Test func `HEAL-1 HEAL-2: D's seat goes to D's standby, although A's was ready first`() {
+    let ward = ward("ABCD")
     ward.standBy(200, declaring: OperatorData(operatorName: "A"))
     ward.standBy(201, declaring: OperatorData(operatorName: "D"))
     fail(3, in: ward)
-    #expect(incoming(ward) == [version == 4 ? key(200) : key(201)])
+    #expect(incoming(ward) == [key(201)])
   }
 
   /// The standbys are ready in the order of their keys, and the last one is always the best.

@@ -76,22 +76,6 @@ import Wire
     #expect(ward.market.result.outcomes[0].rejection == .notAuthorized)
   }
 
-  /// In version 4, an operators' decision is not overtaken, and what a rule wants waits for it.
-  @Test func whatOperatorsDecideComesFirst() {
-    let ward = Ward(version: 4)
-    ward.standBy(500)
-    ward.align()
-    #expect(ward.act(ward.keys[0], .proposeChange(.data(ward.keys[3], OperatorData(country: "FI")))) == nil)
-    for place in [1, 2] { #expect(ward.act(ward.keys[place], .approveChange(1)) == nil) }
-    ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    #expect(ward.house.changes.map(\.record.cause) == [.proposal])
-    ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    ward.block(down: [1])
-    #expect(ward.house.changes.isEmpty && ward.house.validators[3].data.country == "FI")
-    ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    #expect(ward.house.changes.map(\.record.cause) == [.health, .health])
-  }
-
   /// The quorum that nominates is one of present validators, and f of them keep nobody off the list.
   @Test func fRoguesNominateNobodyAndTakeNoRoom() {
     let ward = Ward(7)

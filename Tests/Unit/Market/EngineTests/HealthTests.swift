@@ -158,25 +158,6 @@ import Wire
     #expect(ward.act(Market.alice, .standby(.dismiss(key(200)))) == .notAuthorized)
   }
 
-  @Test func `H8 in version 4: a ready standby takes the place of the one that fails, an epoch after`() {
-    let ward = Ward(version: 4)
-    ward.standBy(200)
-    ward.epoch()
-    let failing = ward.keys[1]
-    ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    #expect(ward.house.changes.count == 2)
-    #expect(ward.house.changes.allSatisfy { $0.record.cause == .health })
-    ward.epoch(down: [1])
-    ward.block(down: [1])
-    #expect(ward.keys == [0, 2, 3].map { ward.chamber.validators[$0] } + [key(200)])
-    #expect(ward.house.changes.isEmpty && ward.house.standbys.count == 1)
-    #expect(ward.standby(failing)?.leavesSeat == false && ward.standby(failing)?.readySince == nil)
-    #expect(ward.house.health(of: failing) == nil)
-    // Nothing more happens by itself.
-    for _ in 0..<4 { ward.epoch() }
-    #expect(ward.keys.last == key(200) && ward.keys.count == 4)
-  }
-
   @Test func `H8: without anybody ready nobody leaves, and the present faults stay known`() {
     let ward = Ward()
     ward.nominate(200, by: [0, 1, 2])
@@ -217,32 +198,5 @@ import Wire
       #expect(ward.act(gone, .standby(.rejoin)) == nil)
       ward.align()
     }
-  }
-
-  @Test func `H10 in version 4: a standby that fails to join goes behind the others, and out after three times`() {
-    let ward = Ward(version: 4)
-    ward.standBy(200)
-    ward.standBy(201)
-    ward.align()
-    ward.absent = [key(200), key(201)]
-    for attempt in 0..<6 {
-      ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-      let joining = ward.house.changes.compactMap { $0.record.change.newcomer?.key }
-      #expect(joining == [key(200 + UInt64(attempt % 2))], "\(attempt)")
-      ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-      ward.block(down: [1])
-      // Dropped, both of it, and judged anew at the end of the next epoch.
-      #expect(ward.house.changes.isEmpty && ward.keys == ward.chamber.validators)
-      #expect(ward.standby(key(200 + UInt64(attempt % 2)))?.failures == UInt32(attempt / 2 + 1))
-    }
-    ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    #expect(ward.house.changes.isEmpty && ward.house.standbys.allSatisfy { $0.readySince == nil })
-    // Its word counts anew.
-    ward.absent = []
-    #expect(ward.act(key(201), .standby(.rejoin), down: [1]) == nil)
-    ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    ward.epoch(down: [1])
-    ward.block(down: [1])
-    #expect(ward.keys.contains(key(201)) && ward.keys.count == 4)
   }
 }

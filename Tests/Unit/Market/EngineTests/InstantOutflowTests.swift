@@ -58,17 +58,15 @@ import Testing
     return AccountID(helper)
   }
 
-  @Test(arguments: 1...newestProtocolVersion, Route.allCases)
-  func `OUTFLOW-1: splitting 360,000 over four owners avoids the delay under version 1 only`(
-    version: ProtocolVersion, route: Route
-  ) throws {
-    let market: Market = market(version: version)
+  @Test(arguments: Route.allCases)
+  func `OUTFLOW-1: splitting 360,000 over four owners does not avoid the delay`(route: Route) throws {
+    let market: Market = market()
     var instant: [Bool] = []
     for helper in Self.helpers {
       let account: AccountID = send(market, to: helper, by: route)
       instant.append(try isInstant(market, 90_000, by: helper, from: account))
     }
-    #expect(instant == (version == 1 ? [true, true, true, true] : [true, false, false, false]))
+    #expect(instant == [true, false, false, false])
     market.time += Self.day
     market.submit()
     #expect((1...4 as ClosedRange<UInt64>).allSatisfy { isAuthorised(market, $0) })

@@ -168,34 +168,18 @@ import Testing
 
   // MARK: Liquidation and default
 
-  func defaulting(version: ProtocolVersion = 3) -> Market {
-    let market = Market(Market.genesis(funds: 30_000, liquidation: LiquidationParameters()), version: version)
+  /// Alice is short one call of Bob's on 30,000 USD, and Carol is a member of the default fund.
+  func withShort() -> Market {
+    let market = Market(funds: 30_000, liquidation: LiquidationParameters())
     market.act(Market.carol, .fund(amount: usd(1_000)))
     market.order(Market.alice, .sell, call, 1_000, at: 2_000)
     market.order(Market.bob, .buy, call, 1_000, at: 2_000)
-    market.price(160_000)
     return market
   }
 
-  @Test func `INV-4 a debtor whom nobody liquidates`() {
-    let found = broken(defaulting()) { (table: inout Table<AccountKey, LiquidationRecord>) in
-      table.remove(AccountKey(AccountID(Market.alice)))
-    }
-    #expect(found == [4])
-  }
-
-  @Test func `INV-4 a debtor on whom the house does not act`() {
-    let found = broken(defaulting()) { (table: inout Table<AccountKey, LiquidationRecord>) in
-      table.update(AccountKey(AccountID(Market.alice))) { $0.stage = .warned }
-    }
-    #expect(found == [4])
-  }
-
   @Test func `INV-5 a claim that nobody booked`() {
-    let market = defaulting()
-    for _ in 0..<40 { market.price(160_000) }
     let found = broken(
-      market,
+      withShort(),
       { (table: inout Table<SingletonKey, TotalsRecord>) in
         table.update(SingletonKey()) { $0.claims += 1 }
       }, rebuild: true)
@@ -203,14 +187,14 @@ import Testing
   }
 
   @Test func `INV-15 a share of the default fund that is not in it`() {
-    let found = broken(defaulting()) { (table: inout Table<AccountKey, FundShareRecord>) in
+    let found = broken(withShort()) { (table: inout Table<AccountKey, FundShareRecord>) in
       table.update(AccountKey(AccountID(Market.carol))) { $0.amount += 1 }
     }
     #expect(found == [15])
   }
 
   @Test func `INV-15 a fund below zero`() {
-    let found = broken(defaulting()) { (table: inout Table<AccountKey, AccountRecord>) in
+    let found = broken(withShort()) { (table: inout Table<AccountKey, AccountRecord>) in
       table.update(AccountKey(SystemAccount.insurance.id)) { $0.cash -= 1 }
       table.update(AccountKey(SystemAccount.fees.id)) { $0.cash += 1 }
     }
@@ -230,18 +214,10 @@ import Testing
   }
 
   @Test func `INV-4 an account below its stop level that nobody cures`() {
-    let market = LiquidationTests().short(LiquidationParameters(), version: newestProtocolVersion)
-    let found = broken(market) { (table: inout Table<AccountKey, AccountRecord>) in
+    let found = broken(withShort()) { (table: inout Table<AccountKey, AccountRecord>) in
       table.update(AccountKey(AccountID(Market.alice))) { $0.cash -= usd(28_000) }
     }
     #expect(found.contains(4))
-  }
-
-  @Test func `INV-22 a liquidation without end`() {
-    let found = broken(defaulting()) { (table: inout Table<AccountKey, LiquidationRecord>) in
-      table.update(AccountKey(AccountID(Market.alice))) { $0.turns = .max }
-    }
-    #expect(found == [22])
   }
 
   // MARK: What happened
@@ -305,18 +281,16 @@ import Testing
     #expect(broken(market, market.result.events, reducing: [sold]) == [])
   }
 
-  /// The first block in which an account is at this stage of its liquidation.
-  func liquidation(_ stage: LiquidationStage, version: ProtocolVersion = 3) throws -> (
+  /// The first block in which Alice is at this stage of her liquidation. At 160,000 she is in debt.
+  func liquidation(_ stage: LiquidationStage, at index: Int64 = 160_000) throws -> (
     market: Market, events: [Event], decision: LiquidationEvent
   ) {
-    let market = defaulting(version: version)
-    for _ in 0..<80 {
-      for event in market.result.events {
-        if case .liquidation(let decision) = event.kind, decision.stage == stage {
-          return (market, market.result.events, decision)
-        }
+    let market = withShort()
+    for _ in 0..<2 {
+      market.price(index)
+      for case .liquidation(let decision) in market.result.events.map(\.kind) where decision.stage == stage {
+        return (market, market.result.events, decision)
       }
-      market.price(160_000)
     }
     throw Missing()
   }
@@ -330,21 +304,11 @@ import Testing
   func `INV-11 a liquidation that the prices do not bear out`(_ change: @Sendable (inout LiquidationEvent) -> Void)
     throws
   {
-    let (market, events, found) = try liquidation(.insolvent)
+    let (market, events, found) = try liquidation(.book, at: 118_000)
     #expect(broken(market, events) == [])
     var decision = found
     change(&decision)
     #expect(broken(market, [Event(sequence: 1, kind: .liquidation(decision))]) == [11])
-  }
-
-  @Test func `INV-27 an offer beyond the budget, and a budget without a liquidation`() throws {
-    let (market, _, found) = try liquidation(.insolvent)
-    var decision = found
-    decision.reward = decision.maintenance / 9
-    #expect(broken(market, [Event(sequence: 1, kind: .liquidation(decision))]) == [27])
-    _ = broken(market) { (table: inout Table<AccountKey, LiquidationRecord>) in table.remove(AccountKey(found.account))
-    }
-    #expect(broken(market, []) == [27])
   }
 
   @Test func `INV-13 somebody who is closed beyond flat by tearing up`() throws {
@@ -356,29 +320,17 @@ import Testing
     #expect(found.contains(2) && broken(market, events) == [13])
   }
 
-  @Test func `INV-11, INV-13 a debtor whose position is turned by tearing up`() throws {
+  @Test func `INV-11 a debtor whose position is turned by tearing up`() throws {
     let (market, events, _) = try liquidation(.tearUp)
     let found = broken(market) { (table: inout Table<PositionKey, PositionRecord>) in
       table.put(
         PositionRecord(quantity: 5, entry: 0), for: PositionKey(AccountID(Market.alice), Market.option(100_000)))
     }
-    #expect(found.contains(2) && broken(market, events) == [11, 13])
+    #expect(found.contains(2) && broken(market, events) == [11])
   }
 
-  @Test func `INV-13 somebody without a gain who is closed before those with one`() throws {
-    let (market, events, _) = try liquidation(.tearUp, version: 2)
-    let found = broken(market) { (table: inout Table<PositionKey, PositionRecord>) in
-      let call = Market.option(100_000)
-      // What is left of Bob's cost him more than it is worth; Carol's cost nothing.
-      table.put(PositionRecord(quantity: 100, entry: usd(10_000)), for: PositionKey(AccountID(Market.bob), call))
-      table.put(PositionRecord(quantity: 100, entry: 0), for: PositionKey(AccountID(Market.carol), call))
-    }
-    #expect(found.contains(2) && broken(market, events) == [13])
-  }
-
-  @Test(arguments: 3...newestProtocolVersion)
-  func `INV-5, INV-15, INV-27 layers that pay too much, or before their turn`(version: ProtocolVersion) throws {
-    let (market, events, _) = try liquidation(.tearUp, version: version)
+  @Test func `INV-15, INV-27 layers that pay too much, or before their turn`() throws {
+    let (market, events, _) = try liquidation(.tearUp)
     func broken(_ change: (inout UInt8, inout Amount) -> Void) -> Set<Int> {
       self.broken(
         market,
@@ -390,24 +342,8 @@ import Testing
         })
     }
     #expect(broken { _, _ in } == [])
-    #expect(broken { layer, amount in amount += layer == 7 ? 1 : 0 } == [version == 3 ? 5 : 27])
+    #expect(broken { layer, amount in amount += layer == 7 ? 1 : 0 } == [27])
     #expect(broken { layer, _ in layer = layer == 5 ? 7 : layer } == [15])
-  }
-
-  @Test func `INV-5 a cut of gains without its claim`() {
-    let tests = LiquidationTests()
-    let market = tests.expired(tests.rules())
-    for _ in 0..<70 where tests.layers(market)[8] == nil { market.price(160_000) }
-    #expect(tests.layers(market)[8] != nil && broken(market, market.result.events) == [])
-    let found = broken(market) { (table: inout Table<ClaimKey, ClaimRecord>) in table.remove(ClaimKey(1)) }
-    #expect(found == [5] && broken(market, market.result.events) == [5])
-  }
-
-  @Test func `INV-14 somebody who holds nothing and pays for a default`() {
-    let market = defaulting()
-    let paid = EventKind.waterfall(
-      debtor: AccountID(Market.alice), layer: 8, payer: AccountID(Market.carol), amount: 1)
-    #expect(broken(market, [Event(sequence: 1, kind: paid)]) == [14])
   }
 
   // MARK: Replay

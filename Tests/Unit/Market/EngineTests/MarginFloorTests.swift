@@ -1,4 +1,4 @@
-// Margin between scenarios: worked cases, its price for ordinary portfolios, and the upgrade to it.
+// Margin between scenarios: worked cases, and the upgrade to it.
 
 import Clearing
 import Governance
@@ -46,16 +46,6 @@ private struct Venue {
     return try market.house.whatIf(AccountID(Market.alice), question).after.margin
   }
 
-  func seatMargin(_ legs: Legs) throws -> Amount {
-    var losses = [Amount](repeating: 0, count: SeriesRisk.scenarios)
-    for risk in try market.house.prices(of: legs.keys.sorted()).forSheet.series {
-      let lots = legs[risk.instrument] ?? 0
-      let charge = lots > 0 ? risk.longCharge : -risk.shortCharge
-      for row in losses.indices { losses[row] += lots * (risk.mark - risk.values[row] + charge) }
-    }
-    return losses.reduce(0, max)
-  }
-
   /// Alice buys from Bob at the marks, and withdraws all but a dollar of her excess margin.
   func leverage(_ legs: Legs) throws {
     for (id, lots) in legs.sorted(by: { $0.key < $1.key }) {
@@ -74,22 +64,17 @@ private struct Venue {
 
 struct MarginFloorTests {
   @Test func `MARGIN-1: a strike between two scenarios hides no loss`() throws {
-    #expect(try Venue(hidden.keys, version: 2).margin(hidden).initial < usd(1))
-    let margin = try Venue(hidden.keys, version: 3).margin(hidden)
-    #expect(margin.initial / usd(1) == 2_250 && margin.maintenance / usd(1) == 1_800)
     // STOP-1: that strike is within a quarter of the price range.
-    let newest = try Venue(hidden.keys).margin(hidden)
-    #expect([newest.initial, newest.maintenance, newest.stopLevel ?? 0].allSatisfy { $0 / usd(1) == 2_250 })
+    let margin = try Venue(hidden.keys).margin(hidden)
+    #expect([margin.initial, margin.maintenance, margin.stopLevel ?? 0].allSatisfy { $0 / usd(1) == 2_250 })
   }
 
   @Test func `MARGIN-1: an order is refused if its fill could lose the equity between scenarios`() throws {
-    for version in [2, 3] as [ProtocolVersion] {
-      let venue = Venue(hidden.keys, version: version)
-      try venue.leverage([put: 4_000])
-      venue.market.act(Market.bob, .transfer(to: AccountID(Market.alice), amount: usd(1_500)))
-      let order = PlaceOrder(instrument: future, side: .buy, quantity: 1_000, price: usd(100_000))
-      #expect(venue.market.act(Market.alice, .place(order)).rejection == (version == 2 ? nil : .insufficientMargin))
-    }
+    let venue = Venue(hidden.keys)
+    try venue.leverage([put: 4_000])
+    venue.market.act(Market.bob, .transfer(to: AccountID(Market.alice), amount: usd(1_500)))
+    let order = PlaceOrder(instrument: future, side: .buy, quantity: 1_000, price: usd(100_000))
+    #expect(venue.market.act(Market.alice, .place(order)).rejection == .insufficientMargin)
   }
 
   @Test func `MARGIN-1: worthless options add nothing to the margin of a future`() throws {
@@ -134,42 +119,13 @@ struct MarginFloorTests {
     let legs = hidden.merging([Market.future(expiry: later): -1_000, Market.option(102_250, expiry: later): 4_000]) {
       $1
     }
-    #expect(try Venue(legs.keys, version: 2).margin(legs).initial < usd(10))
     // Each loses about 1,400 to 1,500 by itself, at a weight of one half.
     #expect(try (usd(1_400)...usd(1_600)).contains(Venue(legs.keys).margin(legs).initial))
   }
 
   @Test func `MARGIN-4: a straddle that expires today needs its value and the haircut`() throws {
     let legs: Legs = [Market.option(102_000, expiry: soon): 1_000, Market.option(102_000, .put, expiry: soon): 1_000]
-    #expect(try Venue(legs.keys, version: 2).margin(legs).initial / usd(1) == 494)
     #expect(try Venue(legs.keys).margin(legs).initial / usd(1) == 2_040)
-  }
-
-  @Test func `MARGIN-2: ordinary portfolios of a week or more need little more than the scenarios`() throws {
-    var (rises, seats) = ([Int64](), [Int64]())
-    for (days, volatility) in [(7, 25), (7, 40), (7, 100), (14, 50), (30, 30), (90, 60)] as [(Int64, Int64)] {
-      let (near, far) = (start + days * Duration64.day, start + 2 * days * Duration64.day)
-      func call(_ strike: Int64) -> InstrumentID { Market.option(strike, expiry: near) }
-      func put(_ strike: Int64) -> InstrumentID { Market.option(strike, .put, expiry: near) }
-      let portfolios: [Legs] = [
-        [Market.future(expiry: near): 1], [call(100_000): 1, put(100_000): 1], [call(100_500): 1, put(100_500): 1],
-        [put(90_000): 1, put(95_000): -1, call(105_000): -1, call(110_000): 1],
-        [call(100_000): -1, Market.option(100_000, expiry: far): 1], [call(105_000): 1, put(95_000): -1],
-        [call(95_000): 1, put(95_000): -1, call(105_000): -1, put(105_000): 1],
-      ]
-      let venues = [2, 3].map { Venue(portfolios.flatMap(\.keys), volatility: volatility * 10_000, version: $0) }
-      for legs in portfolios.flatMap({ [$0.mapValues { $0 * 1_000 }, $0.mapValues { $0 * -1_000 }] }) {
-        let (old, new) = (try venues[0].margin(legs), try venues[1].margin(legs))
-        rises += [new.initial * 10_000 / old.initial - 10_000, new.maintenance * 10_000 / old.maintenance - 10_000]
-        guard legs.keys.allSatisfy({ $0.expiry == near }) else { continue }
-        seats.append(try venues[1].seatMargin(legs) * 10_000 / venues[0].seatMargin(legs) - 10_000)
-      }
-    }
-    let (mean, most) = (rises.reduce(0, +) / Int64(rises.count), rises.max() ?? 0)
-    print("margin rises by \(mean) basis points on average, and by \(most) at most")
-    print("for seats, by \(seats.reduce(0, +) / Int64(seats.count)) and \(seats.max() ?? 0)")
-    #expect(seats.reduce(0, +) <= 500 * seats.count)
-    #expect(mean <= 500 && most <= 1_500)
   }
 
   @Test func `MARGIN-5: the upgrade stops withdrawals at once, and calls margin only after the notice`() throws {

@@ -30,9 +30,9 @@ extension Market {
   /// Alice, the member, opens the pool, funds it and sells it the lots.
   static func withPool(
     cash: Int64 = 100_000, holding lots: [InstrumentID: Quantity] = [:],
-    liquidation: LiquidationParameters = LiquidationParameters(), version: ProtocolVersion = newestProtocolVersion
+    liquidation: LiquidationParameters = LiquidationParameters()
   ) -> Market {
-    let market = Market(genesis(liquidation: liquidation), version: version)
+    let market = Market(genesis(liquidation: liquidation))
     let positions = lots.sorted { $0.key < $1.key }.map { MovedPosition(instrument: $0.key, quantity: $0.value) }
     let refusal = market.request { port throws(Rejection) in
       try port.openPool(pool)

@@ -376,28 +376,23 @@ extension Market {
     #expect(market.decide(settings(("risk.deltaPpm", 9_000))) == nil && market.decide(settings((name, edge))) == nil)
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion]) func `SAFE-1: a margin notice lasts at most a week`(
-    version: ProtocolVersion
-  ) {
-    let market = Market(Market.genesis(), version: version)
+  @Test func `SAFE-1: a margin notice lasts at most a week`() {
+    let market = Market(Market.genesis())
     let refusals = [604_800, 604_801].map {
       market.act(Market.validators[0], .proposeChange(.parameter(ParameterValue(.marginNoticeSeconds, $0)))).rejection
     }
-    #expect(refusals == [nil, version == 3 ? nil : .badTerms])
+    #expect(refusals == [nil, .badTerms])
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion]) func `SAFE-2: a lowered grace shortens a running one`(
-    version: ProtocolVersion
-  ) {
+  @Test func `SAFE-2: a lowered grace shortens a running one`() {
     var genesis = Market.genesis()
     genesis.liquidation.grace = 600 * second
-    let market = Market(genesis, version: version)
+    let market = Market(genesis)
     market.price(after: 20 * second)
-    let first = market.time + 600 * second
     market.decide(settings(("governance.noticeSeconds", 1)))
     market.decide(settings(("liquidation.graceSeconds", 5)))
     market.price()
     #expect(
-      market.house.market.oracle.tables.graces[FeedKey(0)]?.until == (version == 3 ? first : market.time + 5 * second))
+      market.house.market.oracle.tables.graces[FeedKey(0)]?.until == market.time + 5 * second)
   }
 }

@@ -74,23 +74,6 @@ import Testing
     #expect(chamber.house.changes.isEmpty)
   }
 
-  /// In version 4, what failed goes back to its place before what was approved meanwhile: each is in force in the end, none twice.
-  @Test func whatDoesNotFitInItsTurnWaits() {
-    let chamber = Chamber(version: 4)
-    #expect(chamber.propose(.data(chamber.validators[0], OperatorData(version: "2"))) == nil)
-    chamber.agree(.add(Chamber.new(200)), by: 1, 2)
-    chamber.block([.schedule])
-    #expect(chamber.propose(.remove(chamber.validators[3]), by: 2) == nil)
-    chamber.approveAll(3)
-    chamber.approveAll(1)
-    chamber.block([.fail])
-    #expect(chamber.house.nextValidators?.map(\.key) == Array(chamber.validators.prefix(3)) + [key(200)])
-    chamber.block([.schedule])
-    #expect(chamber.house.changes.allSatisfy { $0.record.scheduledAt != nil })
-    chamber.block([.adopt])
-    #expect(chamber.keys == Array(chamber.validators.prefix(3)) + [key(200)])
-  }
-
   /// Whoever left leaves nothing behind that nobody can take back.
   @Test func changesOfWhoLeftAreNotOpenForEver() {
     let chamber = Chamber(5)
@@ -113,9 +96,6 @@ import Testing
 
   /// What key generation can decide in the next block.
   private func possibleSteps(in house: ClearingHouse) -> [[MembershipStep]] {
-    guard house.rules.changesValidatorsPromptly else {
-      return [[], [], [.schedule], [.adopt], [.fail], [.adopt, .schedule]]
-    }
     if house.changes.contains(where: { $0.record.scheduledAt != nil }) {
       return [[], [.adopt], [.failAttempt(.tooFewDealings)]]
     }
@@ -123,10 +103,10 @@ import Testing
   }
 
   /// Byzantine approvals, refused ones and those of strangers, in any order: only Q present validators approve.
-  @Test(arguments: TestVolume.first(2, of: 0..<4 as Range<UInt64>), [4, 5] as [ProtocolVersion])
-  func noOrderOfCommandsGetsPastQ(seed: UInt64, version: ProtocolVersion) {
+  @Test(arguments: TestVolume.first(2, of: 0..<4 as Range<UInt64>))
+  func noOrderOfCommandsGetsPastQ(seed: UInt64) {
     var random = SeededRandom(seed: 50 + seed)
-    let chamber = Chamber(5, version: version)
+    let chamber = Chamber(5)
     var pool = (0..<8).map { key(400 + UInt64($0)) }
     pool += chamber.validators + [Market.alice, Market.custodian]
     for _ in 0..<300 {
@@ -137,7 +117,7 @@ import Testing
         switch random.below(6) {
         case 0: .proposeChange(.add(Chamber.new(400 + random.below(8))))
         case 1: .proposeChange(.remove(other))
-        case 2 where version >= 5 && random.below(2) == 0:
+        case 2 where random.below(2) == 0:
           .proposeChange(.replace(other, by: Chamber.new(400 + random.below(8))))
         case 2: .proposeChange(.replaceKey(other, by: pool[Int(random.below(8))]))
         case 3: .withdrawChange(id)

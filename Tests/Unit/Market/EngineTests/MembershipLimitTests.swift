@@ -131,9 +131,8 @@ import Wire
 
   // MARK: V4, V5, V8
 
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `V4: a fair share of thirty-two, and room again when one is decided`(version: ProtocolVersion) {
-    let chamber = Chamber(9, version: version)
+  @Test func `V4: a fair share of thirty-two, and room again when one is decided`() {
+    let chamber = Chamber(9)
     for number in 0..<27 as Range<UInt64> {
       #expect(chamber.propose(.add(Chamber.new(200 + number)), by: Int(number) / 3) == nil)
     }
@@ -152,7 +151,7 @@ import Wire
     chamber.enact()
     let first = (0..<27 as Range<UInt64>).filter { $0 != 23 }.map { key(200 + $0) }
     #expect(Array(chamber.keys.dropFirst(9)) == first + (240..<246 as Range<UInt64>).map { key($0) })
-    #expect(chamber.house.committeeNumber == (version == 4 ? 1 : 32) && chamber.house.changes.isEmpty)
+    #expect(chamber.house.committeeNumber == 32 && chamber.house.changes.isEmpty)
   }
 
   @Test func `V5: too late in the block that schedules it`() {
@@ -179,44 +178,7 @@ import Wire
     #expect(chamber.market.act(chamber.validators[0], .withdrawChange(1)).rejection == .unknownChange)
   }
 
-  // MARK: V6, V7
-
-  @Test func `V6 in version 4: one block adopts what was scheduled and schedules what is approved`() {
-    let chamber = Chamber(version: 4)
-    chamber.agree(.add(Chamber.new(200)), 1)
-    chamber.block([.schedule])
-    chamber.agree(.replaceKey(chamber.validators[0], by: key(300)), by: 1, 2)
-    #expect(chamber.propose(.add(Chamber.new(201)), by: 2) == nil)
-    // Those whose shares are to be made: with what is still on its way.
-    let next = chamber.house.nextValidators?.map(\.key)
-    #expect(next == [key(300)] + chamber.validators[1...] + [joiner])
-    chamber.block([.adopt, .schedule])
-    #expect(chamber.keys == chamber.validators + [joiner])
-    #expect(chamber.record(2)?.scheduledAt == chamber.market.height && chamber.record(3)?.scheduledAt == nil)
-    #expect(chamber.house.nextValidators == nil)
-    chamber.block([.adopt])
-    #expect(chamber.keys == next && chamber.house.committees.map(\.number) == [0, 1, 2])
-    #expect(chamber.house.committeeKeys(1) == chamber.validators + [joiner])
-  }
-
-  @Test func `V6 in version 4: a failure takes only what was scheduled back`() {
-    let chamber = Chamber(version: 4)
-    chamber.agree(.add(Chamber.new(200)), 1)
-    chamber.block([.schedule])
-    chamber.agree(.add(Chamber.new(201)), by: 1, 2)
-    chamber.block([.fail])
-    #expect(chamber.record(1)?.failures == 1 && chamber.record(2)?.failures == 0)
-    #expect(chamber.house.nextValidators?.map(\.key) == chamber.validators + [joiner, key(201)])
-    for _ in 0..<2 {
-      chamber.block([.schedule])
-      chamber.block([.fail])
-    }
-    // The third failure of the one is the second of the other, which has another attempt.
-    #expect(chamber.record(1) == nil && chamber.record(2)?.failures == 2)
-    chamber.block([.schedule])
-    chamber.block([.fail])
-    #expect(chamber.house.changes.isEmpty && chamber.house.nextValidators == nil)
-  }
+  // MARK: V7
 
   /// Q of the new committee complete a round, not Q of the old one.
   @Test func `V7: rounds of prices go by the new committee`() {
@@ -255,10 +217,10 @@ import Wire
 
   // MARK: Undone, restarted, written down
 
-  /// Through a whole life of changes under version 4, each block is applied, undone and applied again: records and root are as before, what
+  /// Through a whole life of changes, each block is applied, undone and applied again: records and root are as before, what
   /// is derived answers the same, and a restart from the records as well.
   @Test func everyBlockUndoneLeavesTheSameRecordsAndRoot() {
-    let chamber = Chamber(5, version: 4)
+    let chamber = Chamber(5)
     var tree = StateTree()
     tree.update(chamber.market.genesisChanges)
     #expect(tree.root == fullRoot(chamber))
@@ -266,13 +228,14 @@ import Wire
     let blocks: [(steps: [MembershipStep], said: [(PublicKey, Action)])] = [
       ([], [(keys[0], .proposeChange(.add(Chamber.new(200)))), (keys[1], .proposeChange(.remove(keys[4])))]),
       ([], [(keys[1], .approveChange(1)), (keys[2], .approveChange(1)), (keys[3], .approveChange(1))]),
-      ([.schedule], [(keys[0], .approveChange(2)), (keys[2], .approveChange(2)), (keys[3], .approveChange(2))]),
-      ([.fail], [(keys[2], .proposeChange(.replaceKey(keys[2], by: key(300))))]),
-      ([.schedule], [(keys[0], .approveChange(3)), (keys[1], .approveChange(3)), (keys[3], .approveChange(3))]),
-      ([.adopt, .schedule], [(key(200), .proposeChange(.address(keys[0], host: "h", port: 1)))]),
-      ([.adopt], [(key(200), .withdrawChange(4)), (key(300), .proposeChange(.data(key(300), OperatorData())))]),
+      ([.scheduleNext], [(keys[0], .approveChange(2)), (keys[2], .approveChange(2)), (keys[3], .approveChange(2))]),
+      ([.failAttempt(.tooFewDealings)], [(keys[2], .proposeChange(.replaceKey(keys[2], by: key(300))))]),
+      ([.scheduleNext], [(keys[0], .approveChange(3)), (keys[1], .approveChange(3)), (keys[3], .approveChange(3))]),
+      ([.adopt], []), ([.scheduleNext], []), ([.adopt], []), ([.scheduleNext], []),
+      ([.adopt], [(key(200), .proposeChange(.address(keys[0], host: "h", port: 1)))]),
+      ([], [(key(200), .withdrawChange(4)), (key(300), .proposeChange(.data(key(300), OperatorData())))]),
       ([], [(keys[0], .approveChange(5)), (keys[1], .approveChange(5)), (keys[3], .approveChange(5))]),
-      ([.schedule], []), ([.fail, .schedule], []), ([.fail, .schedule], []), ([.fail], []),
+      ([.scheduleNext, .adopt], []),
     ]
     for (steps, said) in blocks {
       let before = answers(chamber.house)
@@ -296,7 +259,7 @@ import Wire
       #expect(chamber.market.state() == later && answers(chamber.house) == after && tree.root == fullRoot(chamber))
     }
     #expect(chamber.keys == [keys[0], keys[1], key(300), keys[3], joiner])
-    #expect(chamber.house.committeeNumber == 2 && chamber.house.changes.isEmpty)
+    #expect(chamber.house.committeeNumber == 3 && chamber.house.changes.isEmpty)
   }
 
   /// Everything that the engine tells about validators.

@@ -14,15 +14,13 @@ import Wire
   let joiner = key(200)
   var validators: [PublicKey] { Market.validators }
 
-  init() { found(version: newestProtocolVersion) }
-
-  /// Starts again from a genesis as a network has it: with names and addresses beside the keys.
-  private func found(version: ProtocolVersion) {
-    market.height = 0
+  /// Starts from a genesis as a network has it: with names and addresses beside the keys.
+  init() {
     let members = Market.validators.enumerated().map {
       Validator(name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000)
     }
-    market.house = ClearingHouse(genesis: Market.genesis(), chain: Market.chain, validators: members, version: version)
+    market.house = ClearingHouse(
+      genesis: Market.genesis(), chain: Market.chain, validators: members, version: newestProtocolVersion)
     var changes: [RecordChange] = []
     market.house.sealGenesis(into: &changes)
     market.price()
@@ -218,40 +216,27 @@ import Wire
     #expect(market.house.expectedValidators == [key(202)], "with four of five")
   }
 
-  @Test func `V6 in version 4: what is approved is scheduled, and the third failure drops it`() {
-    found(version: 4)
-    agree(.add(new()), 1)
-    #expect(propose(.add(new(201)), by: 1) == nil)
-    for round in 1...2 as ClosedRange<UInt32> {
-      step(.schedule)
-      #expect(record(1)?.scheduledAt == market.height && record(2)?.scheduledAt == nil)
-      #expect(market.house.nextValidators == nil, "nothing more waits")
-      step(.fail)
-      #expect(record(1)?.failures == round)
-    }
-    step(.schedule)
-    step(.fail)
-    #expect(market.house.changes.map(\.id) == [2])
-    #expect(keys == validators && market.house.committeeNumber == 0)
-  }
-
   @Test func `V7: the new committee is in force at once, and remembered`() {
-    found(version: 4)
     agree(.add(new()), 1)
     agree(.replaceKey(validators[1], by: key(201)), 2)
     agree(.address(validators[2], host: "elsewhere", port: 9), 3)
     #expect(propose(.data(validators[3], OperatorData(operatorName: "we", country: "FI")), by: 3) == nil)
     #expect(approve(4, by: 0) == nil && approve(4, by: 1) == nil)
-    step(.schedule)
-    step(.adopt)
-    let since = market.height
+    var since: [Height] = [0]
+    for _ in 0..<2 {
+      step(.scheduleNext)
+      step(.adopt)
+      since.append(market.height)
+    }
+    // A new address and new data need no new committee (CHANGE-2).
+    for _ in 0..<2 { step(.scheduleNext, .adopt) }
     #expect(keys == [validators[0], key(201), validators[2], validators[3], joiner])
     #expect(market.house.validators[1].name == "v1" && market.house.validators[1].host == "10.0.0.1")
     #expect(market.house.validators[2].host == "elsewhere" && market.house.validators[2].port == 9)
     #expect(market.house.validators[3].data.country == "FI")
-    #expect(market.house.committeeNumber == 1 && market.house.changes.isEmpty)
-    #expect(market.house.committeeKeys(0) == validators && market.house.committeeKeys(1) == keys)
-    #expect(market.house.committees.map(\.record.since) == [0, since] && market.house.committeeKeys(2) == nil)
+    #expect(market.house.committeeNumber == 2 && market.house.changes.isEmpty)
+    #expect(market.house.committeeKeys(0) == validators && market.house.committeeKeys(2) == keys)
+    #expect(market.house.committees.map(\.record.since) == since && market.house.committeeKeys(3) == nil)
     // Its members have accounts and say prices; who left does not.
     market.time += second
     var inputs: [TransactionInput] = []
@@ -298,10 +283,9 @@ import Wire
 
   /// Every step undone leaves what was there, derived state too, and a restart derives the same.
   @Test func stepsAreUndoneAndRebuilt() {
-    found(version: 4)
     agree(.add(new()), 1)
     agree(.remove(validators[3]), 2)
-    for steps in [[.schedule], [.fail], [.schedule, .adopt], [.adopt, .schedule]]
+    for steps in [[.scheduleNext], [.scheduleNext, .failAttempt(.tooFewDealings)], [.scheduleNext, .adopt]]
       as [[MembershipStep]]
     {
       let before = market.state()
@@ -314,7 +298,7 @@ import Wire
       load(&restored)
       #expect(restored.validators == market.house.validators)
       #expect(restored.committeeNumber == market.house.committeeNumber)
-      #expect(restored.nextValidators == market.house.nextValidators)
+      #expect(restored.validatorsAfterNextChange == market.house.validatorsAfterNextChange)
       var undone: [RecordChange] = []
       market.house.rollbackBlock(into: &undone)
       market.height -= 1

@@ -118,18 +118,16 @@ import Testing
   }
 
   /// A tenth of a contract in an expiry without good prices once kept the house from all that its owner held.
-  @Test(arguments: [true, false], [2, 3] as [ProtocolVersion])
-  func `LIQ-2: an expiry in doubt protects its holder only as far as it matters`(
-    _ isLittle: Bool, version: ProtocolVersion
-  ) {
+  @Test(arguments: [true, false])
+  func `LIQ-2: an expiry in doubt protects its holder only as far as it matters`(_ isLittle: Bool) {
     let monday = Market.friday + 3 * Duration64.day
-    // DOUBT-4 also credits each leg with its mark, so there the legs have to be cheap to matter little.
-    let strike: Int64 = version == 2 ? 120_000 : 160_000
+    // Legs in doubt are credited with what they may have gained (STOP-2), so they have to be far out of the money to matter little.
+    let strike: Int64 = 160_000
     let other = Market.option(strike, expiry: monday)
     var genesis = Market.genesis(funds: 35_000, liquidation: LiquidationParameters())
     let next = Market.option(strike + 1_000, expiry: monday)
     for option in [other, next] { genesis.listings.append(Listing(instrument: option, tick: 10_000, lot: 100)) }
-    let market = Market(genesis, version: version)
+    let market = Market(genesis)
     func observe(_ price: Int64, _ doubt: Int64) {
       market.time += second
       let inputs = Market.validators.enumerated().map { place, validator in

@@ -17,10 +17,10 @@ private func measure(_ kind: Measure.Kind, seconds: UInt32 = 0) -> MeasureChange
 
 extension RiskMarket {
   /// Alice holds ten futures against Bob, on little more than her initial margin.
-  fileprivate static func withLong(version: ProtocolVersion = newestProtocolVersion)
+  fileprivate static func withLong()
     -> RiskMarket
   {
-    let risk = RiskMarket(funds: [195_001, 1_000_000, 1_000_000], version: version)
+    let risk = RiskMarket(funds: [195_001, 1_000_000, 1_000_000])
     risk.vote(.role(.riskManager, manager))
     risk.trade(risk.alice, 10_000, risk.btc, with: risk.bob)
     return risk
@@ -39,8 +39,8 @@ extension RiskMarket {
 }
 
 @Suite struct PriceDoubtTests: RiskSuite {
-  @Test(arguments: [5, newestProtocolVersion]) func `HALT-8: in a plain halt, cures go on`(version: ProtocolVersion) {
-    let risk = RiskMarket.withLong(version: version)
+  @Test func `HALT-8: in a plain halt, cures go on`() {
+    let risk = RiskMarket.withLong()
     risk.ask(measure(.halt))
     risk.price(83_000, rounds: 2)
     risk.price(100_000)

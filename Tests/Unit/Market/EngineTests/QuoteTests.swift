@@ -49,26 +49,23 @@ import Wire
     #expect(market.position(Market.bob, call) == 0)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `QUOTE-1: from version 3, a new bid does not meet the maker's former ask`(version: ProtocolVersion) {
-    let market = Market(Market.genesis(), version: version)
+  @Test func `QUOTE-1: a new bid does not meet the maker's former ask`() {
+    let market = Market(Market.genesis())
     market.act(Market.bob, .quote([quote(call, 1_900, 2_100)]))
     let raised = market.act(Market.bob, .quote([quote(call, 2_100, 2_300)]))
-    #expect(raised.orders.map(\.error) == [version == 2 ? .wouldCross : nil, nil])
-    #expect(market.house.instrument(call)?.bestBid == (version == 2 ? nil : usd(2_100)))
+    #expect(raised.orders.map(\.error) == [nil, nil])
+    #expect(market.house.instrument(call)?.bestBid == usd(2_100))
     // A quote that crosses itself still loses its second side.
     let crossed = market.act(Market.bob, .quote([quote(call, 2_000, 2_000)]))
     #expect(crossed.orders.map(\.error) == [nil, .wouldCross] && levels(market, call, .sell).isEmpty)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `QUOTE-2: from version 3, a replaced side keeps its number and loses its priority`(version: ProtocolVersion) {
-    let market = Market(Market.genesis(), version: version)
+  @Test func `QUOTE-2: a replaced side keeps its number and loses its priority`() {
+    let market = Market(Market.genesis())
     let first = market.act(Market.bob, .quote([quote(call, 1_900, 2_100)])).orders.map(\.id)
     market.order(Market.carol, .sell, call, 100, at: 2_100)
     let again = market.act(Market.bob, .quote([quote(call, 1_910, 2_100, 600)])).orders.map(\.id)
-    #expect((again == first) == (version == 3))
-    #expect(cancellations(market) == (version == 2 ? first : []))
+    #expect(again == first && cancellations(market).isEmpty)
     market.order(Market.alice, .buy, call, 100, at: 2_100)
     #expect(market.result.outcomes[0].fills.map(\.maker) == [AccountID(Market.carol)])
     // A rejected side ends the order whose number it would have taken.

@@ -14,10 +14,10 @@ private func impose(_ kind: Measure.Kind, by percent: UInt16 = 0, seconds: UInt3
 
 extension Market {
   fileprivate static func managed(
-    trading: TradingRules = TradingRules(), version: ProtocolVersion = newestProtocolVersion
+    trading: TradingRules = TradingRules()
   ) -> Market {
     let market = Market(
-      genesis(funds: 250_000, liquidation: LiquidationParameters(), trading: trading), version: version)
+      genesis(funds: 250_000, liquidation: LiquidationParameters(), trading: trading))
     market.vote(.role(.riskManager, carol))
     market.order(bob, .sell, future(), 10_000, at: 100_000)
     #expect(market.order(alice, .buy, future(), 10_000, at: 100_000)?.state == .filled)
@@ -171,15 +171,10 @@ extension Market {
 
   /// Only Carol is left to buy, although her raise has just lapsed. Two percent of the maintenance margin is less than 0.24 USD a lot.
   @Test(arguments: [false, true], [false, true])
-  func `HALT-8, HALT-11: only in version 4 does an unconfirmed raise keep buyers to the first offer`(
+  func `HALT-11: a raise does not keep buyers to the first offer, whether or not it is confirmed`(
     isBackstop: Bool, isConfirmed: Bool
   ) {
-    #expect(earnsMoreThanFirstOffer(isBackstop: isBackstop, isConfirmed: isConfirmed, version: 4) == isConfirmed)
-    #expect(earnsMoreThanFirstOffer(isBackstop: isBackstop, isConfirmed: isConfirmed, version: newestProtocolVersion))
-  }
-
-  private func earnsMoreThanFirstOffer(isBackstop: Bool, isConfirmed: Bool, version: ProtocolVersion) -> Bool {
-    let market = Market.managed(version: version)
+    let market = Market.managed()
     let bid = PlaceOrder(instrument: future, side: .buy, quantity: 5_000, price: usd(75_500))
     #expect(market.act(carol, isBackstop ? .backstop(limit: usd(200_000)) : .place(bid)).rejection == nil)
     market.ask(impose(.margin, by: 400, seconds: 1))
@@ -187,18 +182,15 @@ extension Market {
     for _ in 0..<2 { market.price(77_000) }
     let gain = (market.account(carol)?.margin.equity ?? 0) - usd(250_000)
     #expect(market.position(alice, future) < 5_000)
-    return gain > market.position(carol, future) * 240_000
+    #expect(gain > market.position(carol, future) * 240_000)
   }
 
-  /// The offer rises with the count of turns, which only version 4 holds back in a raise.
-  @Test(arguments: [(4, 3), (newestProtocolVersion, 6)] as [(ProtocolVersion, UInt32)])
-  func `HALT-8, HALT-11, RAISE-3: a bidder in a raise needs the usual margin, but can take no cash out`(
-    version: ProtocolVersion, turns: UInt32
-  ) {
-    let market = Market.managed(version: version)
+  /// The offer rises with the count of turns, which a raise does not hold back.
+  @Test func `HALT-8, HALT-11, RAISE-3: a bidder in a raise needs the usual margin, but can take no cash out`() {
+    let market = Market.managed()
     market.ask(impose(.margin, by: 400))
     for _ in 0..<7 { market.price(82_000) }
-    #expect(market.house.defaults.liquidations[AccountKey(AccountID(alice))]?.turns == turns)
+    #expect(market.house.defaults.liquidations[AccountKey(AccountID(alice))]?.turns == 6)
     let bid = Action.bid(LiquidationBid(account: AccountID(alice), share: 1_000_000, leastReward: 0))
     market.act(carol, .transfer(to: AccountID(Market.authority), amount: usd(180_000)))
     #expect(market.act(carol, bid).rejection == .insufficientMargin)

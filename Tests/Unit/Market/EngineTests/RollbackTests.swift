@@ -29,11 +29,11 @@ import Testing
     PlaceOrder(instrument: Market.future(), side: side, quantity: lots, price: usd(dollars), selfTrade: .cancelTaker)
   }
 
-  @Test(arguments: 1...newestProtocolVersion, [false, true])
-  func `INV-9: an account that an auction's fill left uncovered is checked again`(version: ProtocolVersion, later: Bool)
+  @Test(arguments: [false, true])
+  func `INV-9: an account that an auction's fill left uncovered is checked again`(later: Bool)
     throws
   {
-    let market = Market(Market.genesis(), version: version)
+    let market = Market(Market.genesis())
     let sub = AccountID(subAccount: 1, of: AccountID(Market.alice))
     market.act(Market.alice, .setMarginMode(collateralised: true), .openSubAccount(1))
     for (option, lots) in [(Market.option(110_000, .put), 1_000), (Market.option(90_000), 2_000 as Quantity)] {

@@ -41,13 +41,12 @@ import Testing
     }
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion])
-  func `PERIOD-3: the rest of a notice runs after the outage`(version: ProtocolVersion) throws {
-    let market = try announcing(version: version)
+  @Test func `PERIOD-3: the rest of a notice runs after the outage`() throws {
+    let market = try announcing()
     stop(market, for: outage)
     market.house = restarted(&market.house)
     market.price(after: 57 * second)
-    #expect(market.house.terms.risk.priceRange == (version == 3 ? 250_000 : 180_000))
+    #expect(market.house.terms.risk.priceRange == 180_000)
     market.price()
     #expect(market.house.terms.risk.priceRange == 250_000)
   }

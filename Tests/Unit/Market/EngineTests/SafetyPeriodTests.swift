@@ -20,15 +20,14 @@ import Testing
     return rogue
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `PERIOD-1: evidence that comes within a day finds the bond`(version: ProtocolVersion) {
-    let chamber = Chamber(5, version: version)
+  @Test func `PERIOD-1: evidence that comes within a day finds the bond`() {
+    let chamber = Chamber(5)
     let rogue = leave(chamber)
     chamber.skip(to: chamber.market.height + window + 1, after: day - 1)
     chamber.market.house = restarted(&chamber.market.house)
-    #expect(chamber.release(rogue, 100) == (version == 3 ? .bondLocked : nil))
-    #expect(chamber.accuse(rogue) == (version == 3 ? nil : .lateEvidence))
-    #expect(chamber.bond(rogue) == usd(version == 3 ? 750 : 900))
+    #expect(chamber.release(rogue, 100) == .bondLocked)
+    #expect(chamber.accuse(rogue) == nil)
+    #expect(chamber.bond(rogue) == usd(750))
     chamber.market.time += 1
     #expect(chamber.accuse(rogue, at: 8) == .lateEvidence)
     #expect(chamber.release(rogue, 750) == nil)

@@ -46,29 +46,26 @@ import Testing
 
   @Test func `MARK-1: a hedge in the expiring future loses its credit as it is fixed`() throws {
     let later: InstrumentID = Market.future(expiry: Market.friday + 7 * Duration64.day)
-    func initial(version: ProtocolVersion) throws -> Amount {
-      let market: Market = market(version: version, left: 180)
-      market.act(Market.authority, .list([Listing(instrument: later, tick: 500_000, lot: 1)]))
-      market.order(Market.carol, .sell, later, 1_000, at: 100_000)
-      #expect(market.order(Market.bob, .buy, later, 1_000, at: 100_000)?.state == .filled)
-      return try #require(market.account(Market.bob)?.margin.initial)
-    }
+    let market = market(left: 180)
+    market.act(Market.authority, .list([Listing(instrument: later, tick: 500_000, lot: 1)]))
+    market.order(Market.carol, .sell, later, 1_000, at: 100_000)
+    #expect(market.order(Market.bob, .buy, later, 1_000, at: 100_000)?.state == .filled)
     // Nine tenths of the later future are uncovered.
-    #expect(try initial(version: 1) < usd(5_000) && initial(version: newestProtocolVersion) > usd(17_000))
+    #expect(try #require(market.account(Market.bob)).margin.initial > usd(17_000))
   }
 
   @Test func `MARK-1: time value, Greeks and orders in volatility follow the open share`() throws {
-    let (old, new): (Market, Market) = (market(version: 1, left: 900), market(left: 900))
-    let (whole, half): (Price, Price) = (try #require(mark(old, call)), try #require(mark(new, call)))
-    #expect(whole > usd(100) && abs(whole - 2 * half) <= 2_000)
-    #expect(new.house.greeks(future)?.values.delta == 500_000_000_000)
-    new.price(100_100)
-    let expected: Price = try #require(mark(new, call))
-    let greeks: InstrumentGreeks = try #require(new.house.greeks(call))
-    #expect(abs(greeks.values.price - expected) <= 500 && greeks.forward == mark(new, future))
+    let market = market(left: 900)
+    // At a volatility of 60 %, 900 seconds give the call a time value of 127.87. Half of the average is still open.
+    #expect(abs(2 * (try #require(mark(market, call))) - 127_870_000) <= 10_000)
+    #expect(market.house.greeks(future)?.values.delta == 500_000_000_000)
+    market.price(100_100)
+    let expected: Price = try #require(mark(market, call))
+    let greeks: InstrumentGreeks = try #require(market.house.greeks(call))
+    #expect(abs(greeks.values.price - expected) <= 500 && greeks.forward == mark(market, future))
     let order: PlaceOrder = PlaceOrder(instrument: call, side: .buy, quantity: 100, price: 0)
     let bid: Action = .placeInVolatility(VolatilityOrder(order: order, volatility: greeks.volatility / 1_000))
-    let price: Price = try #require(new.act(Market.carol, bid).orders.first?.price)
+    let price: Price = try #require(market.act(Market.carol, bid).orders.first?.price)
     #expect(abs(price - expected) <= 11_000)
   }
 
@@ -108,17 +105,18 @@ import Testing
     #expect(far == near && far.equity > usd(21_000))
   }
 
-  @Test func `MARK-1, LIQ-4, LIQ-5: a late slice costs the open share of its limit and its fee`() {
-    let market: Market = market(version: 3, left: 91)
+  @Test func `MARK-1, LIQ-5: a late slice pays the open share of its fee`() {
+    let market: Market = market(left: 91)
     let spare: Amount = market.account(Market.alice)?.margin.excess ?? 0
     #expect(market.act(Market.alice, .transfer(to: AccountID(Market.bob), amount: spare)).rejection == nil)
     // Of 950 the fall takes 400, which leaves less than the maintenance margin.
     market.price(92_000)
-    market.order(Market.carol, .buy, future, 1_000, at: 99_560)
-    for _ in 0..<3 { market.price(92_000) }
-    #expect(market.position(Market.alice, future) == 0)
-    // A twentieth of 0.5 % of the index.
-    #expect(market.house.funds().insurance == usd(23))
+    // The bid is above the mark of 99,600, so the sale's limit has room for the whole fee (STOP-4).
+    market.order(Market.carol, .buy, future, 1_000, at: 99_700)
+    market.price(92_000)
+    let sold = market.position(Market.carol, future)
+    // A twentieth of 0.5 % of the index is 23 USD for a contract.
+    #expect(sold > 0 && market.house.funds().insurance == sold * usd(23) / 1_000)
   }
 
   @Test func `MARK-1: a restart and a rollback give the same marks and margin`() {

@@ -56,20 +56,19 @@ import Testing
     #expect(market.house.instrument(call)?.settlementPrice == usd(100_000))
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `Rule 27, SETTLE-1: a fast market clock takes thirty rounds only before version 3`(version: ProtocolVersion) {
-    let market = Market(Market.genesis(rate: 3_600), version: version)
+  @Test func `Rule 27, SETTLE-1: on a fast market clock, the last round before the expiry holds for the whole window`()
+  {
+    let market = Market(Market.genesis(rate: 3_600))
     // One market hour a second: the expiry is 96 seconds away.
     for price in 1...95 { market.price(100_000 + Int64(price) * 100) }
     market.price(200_000)
-    // The thirty rounds before the expiry, 106,500 ... 109,400, weigh an hour each.
+    // The last round before the expiry is an hour old then.
     let settled = market.house.instrument(call)?.settlementPrice
-    #expect(settled == usd(version == 2 ? 107_950 : 109_400))
+    #expect(settled == usd(109_400))
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `SETTLE-1: in real time a lone round in an outage weighs no more than before`(version: ProtocolVersion) {
-    let market = Market(Market.genesis(), version: version)
+  @Test func `SETTLE-1: in real time a lone round in an outage counts among the last thirty`() {
+    let market = Market(Market.genesis())
     market.time = Market.friday - 3_011 * second
     for _ in 0..<39 { market.price() }
     market.price(110_000, after: 1_472 * second)

@@ -290,9 +290,8 @@ struct SpeedTests {
     print("a rollback of 100 orders: \(few) us among 1,000 accounts, \(many) us among 100,000, \(many * 100 / few) %")
   }
 
-  /// Version 3 checks every account.
-  @Test(arguments: [3, 4] as [ProtocolVersion]) func `A price round with a million accounts`(version: ProtocolVersion) {
-    let (market, rounds) = (LargeHouse(accounts: 1_000_000, version: version), UInt64(version == 3 ? 5 : 500))
+  @Test func `A price round with a million accounts`() {
+    let (market, rounds) = (LargeHouse(accounts: 1_000_000), UInt64(500))
     var (random, watch) = (SeededRandom(seed: 1), Stopwatch())
     market.round()
     for _ in 0..<rounds {
@@ -302,7 +301,7 @@ struct SpeedTests {
       watch.stop()
     }
     #expect(market.house.market.portfolios.tables.positions.count == 10_000_010)
-    print("a round with a million accounts under version \(version): \(watch.nanoseconds / rounds / 1_000) us")
+    print("a round with a million accounts: \(watch.nanoseconds / rounds / 1_000) us")
   }
 
   /// How much dearer trading is where there are a thousand times as many accounts, and what they take.

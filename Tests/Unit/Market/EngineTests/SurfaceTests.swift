@@ -1,4 +1,4 @@
-// SVI slices of version 1 (Y1 to Y3), and degraded surfaces under every version (Y4).
+// Degraded surfaces (Y4), and the rounds that `SurfaceRepairTests` shares.
 
 import Clearing
 import Pricing
@@ -39,67 +39,8 @@ import Testing
 
   func volatility(_ market: Market, _ id: InstrumentID) -> Int64 { (market.house.greeks(id)?.volatility ?? 0) / 1_000 }
 
-  @Test func `Y1: marks stand on the slice, near the quotes and smooth between them`() throws {
-    let market = Self.fitting(version: 1)
-    round(market, 600_000)
-    let record = try #require(surface(market))
-    #expect(record.fault == .none && record.isKnown && record.slice.rejection() == nil)
-    // By least squares in double precision over the same grid.
-    for (strike, expected) in [(90_000, 737_412), (100_000, 600_971), (110_000, 679_773)] as [(Int64, Int64)] {
-      #expect(abs(volatility(market, Market.option(strike)) - expected) <= 2)
-    }
-    // The same after a restart, and in the state of every node.
-    let mark = market.house.instrument(Market.option(110_000))?.markPrice
-    market.house.rebuildIndices()
-    #expect(market.house.instrument(Market.option(110_000))?.markPrice == mark)
-    // A flat surface is flat.
-    round(market, 600_000, smile: Array(repeating: 600_000, count: 9))
-    #expect(
-      volatility(market, Market.option(110_000)) == 600_000 || volatility(market, Market.option(110_000)) == 599_999)
-  }
-
-  @Test func `Y2: quotes that allow free profits make no slice`() {
-    let market = Self.fitting(version: 1)
-    round(market, 600_000)
-    let last = surface(market)?.slice
-    // The smile of 60 % around 15 %: strikes half way out would be worth less than their neighbours allow.
-    round(market, 150_000)
-    #expect(surface(market)?.fault == .butterfly)
-    // A zigzag is no smile.
-    round(market, 600_000, smile: [600_000, 900_000, 600_000, 900_000, 600_000, 900_000, 600_000, 900_000, 600_000])
-    #expect(surface(market)?.fault == .shape)
-    #expect(surface(market)?.slice == last)
-    // Monday has less variance than Friday.
-    round(market, 600_000, 500_000)
-    #expect(surface(market)?.fault == SurfaceFault.none && surface(market, Self.monday)?.fault == SurfaceFault.none)
-    round(market, 600_000, 400_000)
-    #expect(surface(market)?.fault == SurfaceFault.none && surface(market, Self.monday)?.fault == .calendar)
-  }
-
-  @Test func `Y3: a jump needs two rounds`() {
-    let market = Self.fitting(version: 1)
-    let call = Market.option(100_000)
-    round(market, 600_000)
-    round(market, 740_000)
-    #expect(abs(volatility(market, call) - 740_000) < 5_000)
-    round(market, 900_000)
-    #expect(surface(market)?.fault == .jump && abs(volatility(market, call) - 740_000) < 5_000)
-    round(market, 600_000)
-    round(market, 900_000)
-    #expect(abs(volatility(market, call) - 600_000) < 5_000)
-    round(market, 910_000)
-    #expect(surface(market)?.fault == SurfaceFault.none && abs(volatility(market, call) - 910_000) < 5_000)
-    // Two that differ do not confirm each other.
-    round(market, 1_200_000)
-    round(market, 1_500_000)
-    #expect(surface(market)?.fault == .jump && abs(volatility(market, call) - 910_000) < 5_000)
-  }
-
-  @Test(arguments: 1...newestProtocolVersion)
-  func `Y4: while an expiry is degraded more risk needs a quarter more`(
-    version: ProtocolVersion
-  ) throws {
-    let market = Self.fitting(version: version)
+  @Test func `Y4: while an expiry is degraded more risk needs a quarter more`() throws {
+    let market = Self.fitting()
     let call = Market.option(100_000)
     round(market, 600_000)
     market.order(Market.alice, .sell, call, 1_000, at: 2_500)
@@ -119,11 +60,8 @@ import Testing
   }
 
   /// A trade with a quarter more than the margin, and then the quarter withdrawn.
-  @Test(arguments: 1...newestProtocolVersion)
-  func `Y4: the quarter may not leave either, as money or by positions`(
-    version: ProtocolVersion
-  ) throws {
-    let market = Self.fitting(version: version)
+  @Test func `Y4: the quarter may not leave either, as money or by positions`() throws {
+    let market = Self.fitting()
     let call = Market.option(100_000)
     round(market, 600_000)
     market.order(Market.alice, .sell, call, 500, at: 2_500)
@@ -151,21 +89,8 @@ import Testing
     #expect(market.act(Market.alice, .transfer(to: sub, amount: now.excess)).rejection == nil)
   }
 
-  @Test func `Y1: any volatilities that validators can say give an answer`() {
-    var random = SeededRandom(seed: 5)
-    let market = Self.fitting(rate: 3_600, version: 1)
-    var faults: Set<SurfaceFault> = []
-    for _ in 0..<200 {
-      let smile = (0..<9).map { _ in 10_000 + Int64(random.next() % (1 << (4 + random.below(21)))) % 19_990_001 }
-      round(market, 600_000, smile: smile)
-      if let fault = surface(market)?.fault { faults.insert(fault) }
-    }
-    #expect(faults.contains(.shape) && faults.count > 1)
-  }
-
-  @Test(arguments: 1...newestProtocolVersion)
-  func `Y1: what-if makes a surface of the moved volatilities`(version: ProtocolVersion) throws {
-    let market = Self.fitting(version: version)
+  @Test func `SURF-3: what-if makes a surface of the moved volatilities`() throws {
+    let market = Self.fitting()
     round(market, 600_000)
     market.order(Market.alice, .sell, Market.option(100_000), 500, at: 2_500)
     market.order(Market.bob, .buy, Market.option(100_000), 500, at: 2_500)

@@ -231,14 +231,11 @@ import Wire
   }
 
   /// Also where nobody is liquidated.
-  @Test(arguments: [true, false], [4, newestProtocolVersion])
-  func `TRIG-4: nothing fires on a stale price or in the grace after an outage`(
-    isLiquidated: Bool, version: ProtocolVersion
-  ) {
-    let setup = TriggerMarket(liquidation: isLiquidated ? LiquidationParameters() : .off, version: version)
+  @Test(arguments: [true, false])
+  func `TRIG-4: nothing fires on a stale price or in the grace after an outage`(isLiquidated: Bool) {
+    let setup = TriggerMarket(liquidation: isLiquidated ? LiquidationParameters() : .off)
     setup.place(Setup.stop(.sell, 1_000, at: 90_000, level: 95_000))
-    // The index alone moves on, the surface that the expiry's mark stands on does not. From version 5 that would be carried,
-    // so there the validators disagree about the forward.
+    // The index moves on, but the validators disagree about the forward that the expiry's mark stands on.
     for round in 0..<8 {
       setup.market.time += second
       let index: Int64 = round < 4 ? 100_000 : 90_000
@@ -247,7 +244,7 @@ import Wire
           let disputed = Market.surface(0, Market.friday, index + (seat < 2 ? 2_000 : 0))
           let observation = Observation(
             round: setup.market.house.round(at: setup.market.time),
-            prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: version == 4 ? [] : [disputed])
+            prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: [disputed])
           return setup.market.input(setup.market.transaction(validator, [.observe(observation)]))
         })
       #expect(setup.fired.isEmpty)
@@ -298,20 +295,19 @@ import Wire
     #expect(setup.market.house.book(future, depth: 1)?.bids.map(\.quantity) == [500])
   }
 
-  @Test(arguments: [5, newestProtocolVersion])
-  func `INV-10: a reduce-only trigger shrinks to what is left and never flips a position`(version: ProtocolVersion) {
-    let setup = TriggerMarket(version: version)
+  @Test func `INV-10: a reduce-only trigger shrinks to what is left and never flips a position`() {
+    let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 50_000, at: 94_000)
     setup.place(Setup.stop(.sell, 8_000, at: 90_000, level: 95_000, reduceOnly: true))
     setup.place(Setup.stop(.sell, 8_000, at: 90_000, level: 95_000, reduceOnly: true))
     setup.place(Setup.stop(.sell, 8_000, at: 90_000, level: 95_000, reduceOnly: true))
     // Against the position, it would only enlarge.
     setup.place(Setup.stop(.buy, 1_000, at: 99_000, level: 95_000, .atOrBelow, reduceOnly: true))
-    // Under version 5, orders that rest already have the first claim (REDUCE-1).
+    // An order that rests already has no first claim on the position (REDUCE-1).
     setup.market.order(Market.alice, .sell, future, 1_000, at: 120_000)
     setup.market.price(95_000)
     #expect(setup.fired.count == 4)
-    #expect(setup.position(Market.alice) == (version == 5 ? 1_000 : 0))
+    #expect(setup.position(Market.alice) == 0)
     #expect(setup.rejected == [.notReducing, .notReducing])
   }
 

@@ -106,15 +106,12 @@ struct CrowdedRiskTests: RiskSuite {
     #expect(venue.market.house.liquidations().isEmpty && traders.allSatisfy { venue.held($0, btc) < 30 })
   }
 
-  /// The traders are long against Bob's conversion, and there are more debtors than one block can close. From version 6 he
-  /// keeps his calls, which can no longer lose anything.
-  @Test(arguments: [(5, 3_000), (6, 60_000)] as [(ProtocolVersion, Quantity)])
-  func `STOP-13, STOP-16, CHARGE-8: repairs and refunds that a block has no work left for follow in the next`(
-    version: ProtocolVersion, calls: Quantity
-  ) {
+  /// The traders are long against Bob's conversion, and there are more debtors than one block can close. He keeps his calls,
+  /// which can no longer lose anything.
+  @Test func `STOP-16, CHARGE-8: repairs and refunds that a block has no work left for follow in the next`() {
     let (call, put) = (Market.option(100_000), Market.option(100_000, .put))
     let venue = RiskMarket(
-      funds: [1, 5_000_000] + Array(repeating: 600, count: 2_000), listing: [call, put], version: version)
+      funds: [1, 5_000_000] + Array(repeating: 600, count: 2_000), listing: [call, put])
     let traders = (0..<2_000).map { key(12 + $0) }
     venue.order(bob, -60_000, btc)
     venue.block(traders.map { venue.market.transaction($0, [venue.place(30, btc)]) })
@@ -128,7 +125,7 @@ struct CrowdedRiskTests: RiskSuite {
     let bid = PlaceOrder(instrument: btc, side: .buy, quantity: 3_000, price: usd(79_500), postOnly: true)
     venue.isReplayed = true
     venue.block([venue.market.transaction(maker, [.place(bid)])])
-    #expect(venue.positions(bob) == [btc: -3_000, call: calls, put: -3_000])
+    #expect(venue.positions(bob) == [btc: -3_000, call: 60_000, put: -3_000])
     #expect(venue.staysCharged(maker) == usd(58_500) && venue.ownFunds == 0)
     #expect(venue.market.house.liquidations().isEmpty && abs(venue.equity(bob) - usd(5_000_000)) < usd(1))
   }

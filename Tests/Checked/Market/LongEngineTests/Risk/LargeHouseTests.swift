@@ -66,10 +66,6 @@ struct LargeHouseTests {
     #expect(Set(rounds[0] + rounds[1]).count == 17)
   }
 
-  @Test func `STOP-8: under version 4, a pool waits while the traders use up each block's work`() {
-    #expect(poolTurnsInCrowd(pools: 1, version: 4) == [[], [], []])
-  }
-
   @Test
   func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 512, and an eighth more by age`() {
     let market = leveragedHouse(accounts: 1_300)
@@ -88,12 +84,12 @@ struct LargeHouseTests {
     #expect(crowdedExpiry(gap: gap) == nil)
   }
 
-  @Test(arguments: [(3, 6_003), (4, 4_098)] as [(ProtocolVersion, Int)])
-  func `SETTLE-2: version 3 pays a large expiry in one block`(version: ProtocolVersion, paid: Int) {
-    let market = LargeHouse(accounts: 2_000, version: version)
+  /// A block books whole accounts until it has reached 4,096 of the expiry's 6,003 positions.
+  @Test func `SETTLE-2: one block pays only its quota of a large expiry`() {
+    let market = LargeHouse(accounts: 2_000)
     market.time = LargeHouse.expiries[0] - 2 * second
     for _ in 0..<2 { market.round() }
-    #expect(market.result.events.count { $0.kind.tag == .settled } == paid)
+    #expect(market.result.events.count { $0.kind.tag == .settled } == 4_098)
   }
 
   @Test func `LIQ-12: a pass in slices gives the same as a whole one`() {

@@ -1,4 +1,4 @@
-// A member that does all it can keeps its book. Under version 2, each of these closes it.
+// A member that does all it can keeps its book.
 
 import BlockSimulator
 import Books
@@ -8,9 +8,8 @@ import Testing
 import ZeroKnowledge
 
 @Suite struct BlockedMemberTests {
-  @Test(arguments: [2, 3] as [ProtocolVersion])
-  func `ZK-15 An outage after an expiry does not count as silence`(version: ProtocolVersion) {
-    let book = TestBook.closing({ [$0.nearFuture] }, version: version)
+  @Test func `ZK-15 An outage after an expiry does not count as silence`() {
+    let book = TestBook.closing({ [$0.nearFuture] })
     let network = book.network
     network.clock.now = network.market.nearFuture.expiry - 5 * Duration64.second
     book.wait(7)
@@ -19,15 +18,13 @@ import ZeroKnowledge
     book.wait(40)
     network.publishesPrices = true
     book.wait(1)
-    #expect(book.commit(nextSeries: [network.market.future]) == (version == 2 ? .bookClosed : nil))
+    #expect(book.commit(nextSeries: [network.market.future]) == nil)
     #expect(network.violations() == [])
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion], [RejectionCode.forwardMoved, .batchVoided])
-  func `ZK-15 A batch that the market overtakes in the queue can be sent again`(
-    version: ProtocolVersion, cause: RejectionCode
-  ) {
-    let book = TestBook.closing(version: version)
+  @Test(arguments: [RejectionCode.forwardMoved, .batchVoided])
+  func `ZK-15 A batch that the market overtakes in the queue can be sent again`(cause: RejectionCode) {
+    let book = TestBook.closing()
     let terms = BookTerms(spacing: 25 * Duration64.second, reserve: 0)
     let other = TestBook(on: book.network, number: 1, terms: terms, seats: 0)
     book.wait(10)
@@ -35,13 +32,12 @@ import ZeroKnowledge
     book.wait(5)
     if cause == .forwardMoved { book.gap(to: 106_000) } else { book.network.resume() }
     #expect(book.decide() == cause)
-    #expect(book.commit() == (version == 2 ? .bookClosed : nil))
+    #expect(book.commit() == nil)
     #expect(book.network.violations() == [])
   }
 
-  @Test(arguments: [2, newestProtocolVersion])
-  func `RESUME-6 A book neither trades nor falls silent during the hold`(version: ProtocolVersion) {
-    let book = TestBook.closing(version: version)
+  @Test func `RESUME-6 A book neither trades nor falls silent during the hold`() {
+    let book = TestBook.closing()
     book.network.resume { $0.resumeAttempt = 1 }
     book.network.advance(by: book.record.terms.silence + Duration64.second)
     #expect(book.takeSheet() == .tooEarly && book.reason == nil)

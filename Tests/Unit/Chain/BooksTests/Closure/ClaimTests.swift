@@ -96,34 +96,4 @@ import ZeroKnowledge
     #expect(book.claim(2) == nil && book.received == paid)
     book.expectSound()
   }
-
-  @Test func `ZK-14 A gain that the house cut is shared when the house repays it`() {
-    let book = TestBook.closing(version: 2)
-    let (network, future) = (book.network, book.network.market.future)
-    let (debtor, other) = (SimulatedNetwork.signer("debtor"), network.traders[4])
-    network.fund(debtor.account, dollars(25_000))
-    #expect(network.trade(network.market.nearFuture, lots: 1_000, buyer: other, seller: debtor) == nil)
-    book.commitHedged([1_000, 0])
-    // The debtor's future settles 15,000 beyond its means, and only the pool has an unrealised gain (LIQ-11).
-    network.clock.now = network.market.nearFuture.expiry - 2 * Duration64.second
-    network.indexPrices[0] = dollars(140_000)
-    book.wait(6)
-    let cut = network.house.funds().claims
-    #expect(cut > dollars(15_000) && network.cash(debtor.account) == 0)
-    book.waitForClosure()
-    let takeover = LiquidationBid(account: book.record.pool, share: 1_000_000, leastReward: 0)
-    book.wait(3)
-    #expect(network.send(.bid(takeover), by: other) == nil && book.claim(0) == nil && book.claim(1) == nil)
-    #expect(book.received == [dollars(90_000), dollars(50_000)] && book.remainders.count == 1)
-    // A slice of another liquidation pays the insurance fund, which repays the pool.
-    network.fund(debtor.account, dollars(30_000))
-    #expect(network.trade(future, lots: 1_000, buyer: debtor, seller: other) == nil)
-    book.gap(to: 115_000)
-    let bid = PlaceOrder(instrument: future, side: .buy, quantity: 1_000, price: dollars(115_000))
-    #expect(network.send(.place(bid), by: other) == nil)
-    book.wait(3)
-    let repaid = cut - network.house.funds().claims
-    #expect(repaid > 0 && book.remainders.dropFirst().reduce(0, +) == repaid && book.pool.cash == 0)
-    book.expectSound()
-  }
 }

@@ -115,16 +115,15 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test(arguments: 3...newestProtocolVersion)
-  func `ZK-13 A pool in liquidation closes its book before the house sells anything`(version: ProtocolVersion) {
-    let book = TestBook.closing(seats: 1, capital: 50_000, version: version)
+  @Test func `ZK-13 A pool in liquidation closes its book before the house sells anything`() {
+    let book = TestBook.closing(seats: 1, capital: 50_000)
     book.commitHedged([2_000])
     book.gap(to: 54_000)
     #expect(book.reason == .liquidation && book.closure?.marks == [dollars(54)] && !book.pool.isFlat)
-    // The seat's deficit of 42,000 falls to the share. Nobody buys, so version 3 tears up part of the pool. Version 4 waits.
+    // The seat's deficit of 42,000 falls to the share. The pool is above its stop level, so it waits for a buyer.
     #expect(book.claim(0) == nil)
     book.wait(10)
-    #expect(book.pool.isInLiquidation == (version >= 4) && !book.pool.isFlat && book.pool.equity == dollars(8_000))
+    #expect(book.pool.isInLiquidation && !book.pool.isFlat && book.pool.equity == dollars(8_000))
     #expect(book.network.send(.backstop(limit: dollars(100_000)), by: book.stranger) == nil)
     book.wait(2)
     #expect(book.received == [0] && book.pool.equity == 0 && book.remainders.count == 1)
@@ -146,22 +145,20 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test func `ZK-13 An accomplice who buys in the sale gets no more than the member's share`() {
-    let book = TestBook.closing(version: 3)
+  @Test(arguments: [74_600, 75_050] as [Int64])
+  func `ZK-13 An accomplice who buys in the sale gets no more than the member's share`(price: Int64) {
+    let book = TestBook.closing()
     let (network, accomplice) = (book.network, book.network.traders[4])
     book.commitHedged([2_000, 2_000])
     book.waitForClosure()
-    // 400 USD of the share are left. Selling at this bid would cost 2,000, and an ordinary auction up to 13,000.
-    book.gap(to: 75_100)
-    let bid = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 4_000, price: dollars(74_600))
+    let bid = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 4_000, price: dollars(price))
     #expect(network.send(.place(bid), by: accomplice) == nil)
-    book.wait(8)
-    #expect(network.lots(accomplice.account, network.market.future) == 0)
-    let takeover = LiquidationBid(account: book.record.pool, share: 1_000_000, leastReward: 0)
+    // 400 USD of the share are left, so the pool is closed at once. Selling at the lower bid would cost 2,000, and at the higher 200.
+    book.gap(to: 75_100)
     #expect(
-      network.send(.bid(takeover), by: accomplice) == nil && network.cash(accomplice.account) == dollars(1_000_400))
+      book.pool.isFlat && network.lots(accomplice.account, network.market.future) == (price == 74_600 ? 0 : 4_000))
     #expect(book.claim(0) == nil && book.claim(1) == nil)
-    #expect(book.received == [dollars(50_000), dollars(50_000)] && book.remainders == [])
+    #expect(book.received == [dollars(50_000), dollars(50_000)])
     book.expectSound()
   }
 
@@ -224,29 +221,8 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test func `ZK-13 Seats of a book that closes on stale prices are fixed at the next fresh ones`() {
-    let book = TestBook.closing(version: 2)
-    book.commitHedged([1_000, -1_000])
-    book.wait(28)
-    // The last prices are just fresh when the silence runs out, and stale when the batch is refused.
-    book.network.publishesPrices = false
-    #expect(book.takeSheet() == nil)
-    book.wait(1)
-    book.network.advance(by: Duration64.second * 3 / 4)
-    #expect(book.submit(book.batch()) == nil)
-    book.network.advance(by: Duration64.second / 2)
-    book.network.clock.now += 3 * Duration64.second / 2
-    #expect(book.decide() == .stalePrice && book.reason == .silence)
-    #expect(book.closure == nil && book.claim(0) == .stalePrice)
-    book.network.publishesPrices = true
-    book.gap(to: 110_000)
-    #expect(book.claim(0) == nil && book.claim(1) == nil && book.received == [dollars(60_000), dollars(40_000)])
-    book.expectSound()
-  }
-
-  @Test(arguments: 3...newestProtocolVersion)
-  func `ZK-4 A tear-up against the pool falls on the member's share`(version: ProtocolVersion) {
-    let book = TestBook.closing(version: version)
+  @Test func `ZK-4 A tear-up against the pool falls on the member's share`() {
+    let book = TestBook.closing()
     let (network, future) = (book.network, book.network.market.future)
     let debtor = SimulatedNetwork.signer("debtor")
     network.fund(debtor.account, dollars(45_000))

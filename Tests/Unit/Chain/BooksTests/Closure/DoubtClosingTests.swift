@@ -1,4 +1,4 @@
-// DOUBT-6: no book closes on prices that the house may not act on. Under version 2 each of these does.
+// DOUBT-6: no book closes on prices that the house may not act on.
 
 import BlockSimulator
 import Books
@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct DoubtClosingTests {
   /// A grace of 20 s outlasts the silence period. The only seat is long two futures.
-  private func book(_ version: ProtocolVersion, isHedged: Bool) -> TestBook {
+  private func book(version: ProtocolVersion = newestProtocolVersion, isHedged: Bool) -> TestBook {
     let network = SimulatedNetwork("doubt", clock: VirtualClock(), judge: .clearText) {
       $0.version = version
       $0.market.liquidation.grace = 20 * Duration64.second
@@ -27,21 +27,18 @@ import Testing
     book.gap(to: price)
   }
 
-  @Test(arguments: 2...newestProtocolVersion)
-  func `DOUBT-6 A round in doubt closes no book through its pool`(version: ProtocolVersion) {
-    let book = book(version, isHedged: true)
+  @Test func `DOUBT-6 A round in doubt closes no book through its pool`() {
+    let book = book(isHedged: true)
     for _ in 0..<3 { book.network.makeDividedRound([dollars(50_000), dollars(4_000)]) }
     book.wait(3)
-    #expect(book.reason == (version >= 3 ? nil : .liquidation))
+    #expect(book.reason == nil)
   }
 
-  @Test(arguments: 2...newestProtocolVersion)
-  func `DOUBT-6 A member has the grace to fund a thin share, and its clocks pause`(version: ProtocolVersion) {
-    let book = book(version, isHedged: false)
+  @Test func `DOUBT-6 A member has the grace to fund a thin share, and its clocks pause`() {
+    let book = book(isHedged: false)
     outage(in: book, endingAt: 116_000)
     book.wait(16)
-    #expect(book.reason == (version >= 3 ? nil : .thinShare))
-    guard version >= 3 else { return }
+    #expect(book.reason == nil)
     #expect(book.takeSheet() == .stalePrice && book.open(0) == .stalePrice)
     #expect(book.send(.fund(0, amount: dollars(100_000))) == nil)
     book.wait(5)
@@ -49,7 +46,7 @@ import Testing
   }
 
   @Test func `DOUBT-6 An upgrade in the grace closes no book`() {
-    let book = book(3, isHedged: true)
+    let book = book(version: 3, isHedged: true)
     outage(in: book, endingAt: 54_000)
     book.wait(2)
     #expect(book.network.upgrade())
@@ -57,17 +54,8 @@ import Testing
     #expect(book.reason == nil && !book.pool.isFlat)
   }
 
-  @Test func `CHARGE-2 A pool's gain in the grace covers no hedge`() {
-    let book = book(4, isHedged: true)
-    outage(in: book, endingAt: 110_000)
-    // Five futures need about 106,000 USD, and the pool had 100,000.
-    #expect(book.pool.openGain == dollars(20_000) && book.hedge(book.network.market.future, lots: 3_000) == .stalePrice)
-    #expect(book.hedge(book.network.market.future, lots: 3_000, cash: dollars(100_000)) == nil)
-  }
-
-  @Test(arguments: 3...newestProtocolVersion)
-  func `DOUBT-6 After the grace the seats are fixed before the house touches the pool`(version: ProtocolVersion) {
-    let book = book(version, isHedged: true)
+  @Test func `DOUBT-6 After the grace the seats are fixed before the house touches the pool`() {
+    let book = book(isHedged: true)
     outage(in: book, endingAt: 54_000)
     #expect(book.waitForClosure() > 15 && book.reason == .liquidation && book.closure != nil)
     let first = book.network.blocks.flatMap(\.events).lazy.compactMap { event -> Bool? in

@@ -11,16 +11,13 @@ import ZeroKnowledge
 
 extension TestBook {
   /// Silence closes it after 30 s and a notice after 10 s, and claims wait for 10 s. Each client deposits 50,000 USD. A sale has
-  /// one turn on the book, four in the auction and two for the backstop.
+  /// one turn on the book and four in the auction before the backstop is called.
   static func closing(
-    _ series: (SimulatedMarket) -> [InstrumentID] = { [$0.future] }, seats: Int = 2, capital: Int64 = 100_000,
-    version: ProtocolVersion = newestProtocolVersion
+    _ series: (SimulatedMarket) -> [InstrumentID] = { [$0.future] }, seats: Int = 2, capital: Int64 = 100_000
   ) -> TestBook {
     let network = SimulatedNetwork("closure", clock: VirtualClock(), judge: .clearText) {
-      $0.version = version
       $0.market.liquidation.bookTurns = 1
       $0.market.liquidation.auctionTurns = 4
-      $0.market.liquidation.lastTurns = 2
       $0.market.liquidation.grace = 0
     }
     let second = Duration64.second

@@ -12,37 +12,31 @@ struct BasisDebtTests: RiskSuite {
   private var later: FeedKey { FeedKey(0, laterBTC.expiry) }
 
   /// Alice is long forty futures of one expiry and short forty of the next day's, at her initial margin.
-  private func calendarSpread(version: ProtocolVersion = newestProtocolVersion) -> RiskMarket {
-    let venue = RiskMarket.protected(funds: [1_000_000], listing: [laterBTC], version: version)
+  private func calendarSpread() -> RiskMarket {
+    let venue = RiskMarket.protected(funds: [1_000_000], listing: [laterBTC])
     venue.trade(alice, 40_000, btc)
     venue.trade(alice, -40_000, laterBTC)
     venue.setEquity(of: alice, to: 188_880)
     return venue
   }
 
-  @Test(arguments: [(5, 0, 211_120), (6, 188_880, 0)] as [(ProtocolVersion, Int64, Int64)])
-  func `BASIS-1: a forward that is a tenth too low for two rounds costs a calendar spread nothing`(
-    version: ProtocolVersion, equity: Int64, debt: Int64
-  ) {
-    let venue = calendarSpread(version: version)
+  @Test func `BASIS-1: a forward that is a tenth too low for two rounds costs a calendar spread nothing`() {
+    let venue = calendarSpread()
     venue.bases = [near: -10_000]
     venue.price(100_000, rounds: 2)
     venue.bases = [:]
     venue.price(100_000, rounds: 2)
-    #expect(venue.equity(alice) == usd(equity) && venue.debt == usd(debt))
+    #expect(venue.equity(alice) == usd(188_880) && venue.debt == 0)
   }
 
-  @Test(arguments: [(5, 71_120), (6, 0)] as [(ProtocolVersion, Int64)])
-  func `BASIS-1: a forward that falls twice and stays there leaves no debt`(version: ProtocolVersion, debt: Int64)
-    throws
-  {
-    let venue = calendarSpread(version: version)
+  @Test func `BASIS-1: a forward that falls twice and stays there leaves no debt`() throws {
+    let venue = calendarSpread()
     for fall in [3_400, 6_500] as [Int64] {
       venue.bases = [near: -fall]
       venue.price(100_000)
     }
     venue.price(100_000, rounds: 64)
-    #expect(try venue.debt == usd(debt) && venue.mark(btc) == usd(93_500))
+    #expect(try venue.debt == 0 && venue.mark(btc) == usd(93_500))
   }
 
   @Test func `BASIS-1: forwards that part for good leave no debt, whether the index stands or moves`() {
@@ -93,11 +87,8 @@ struct BasisDebtTests: RiskSuite {
     #expect(venue.equity(alice) < usd(1_900))
   }
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `BASIS-2: an index that is far off for two rounds beside true forwards costs a long nothing`(
-    version: ProtocolVersion
-  ) throws {
-    let venue = RiskMarket(version: version)
+  @Test func `BASIS-2: an index that is far off for two rounds beside true forwards costs a long nothing`() throws {
+    let venue = RiskMarket()
     venue.trade(alice, 1_000, btc)
     venue.bases = [near: 17_000]
     venue.price(83_000, rounds: 2)

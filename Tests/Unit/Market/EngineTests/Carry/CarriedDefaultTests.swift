@@ -20,22 +20,18 @@ struct CarriedDefaultTests: RiskSuite {
     }
   }
 
-  @Test(
-    arguments: [(4, .carried), (newestProtocolVersion, .carried), (newestProtocolVersion, .overdue)]
-      as [(ProtocolVersion, SurfaceOrigin)])
-  func `CARRY-2, CARRY-4: a slow fall without surfaces leaves no debt`(version: ProtocolVersion, origin: SurfaceOrigin)
-    throws
-  {
-    let venue = RiskMarket(funds: [100_000], insurance: 100_000, version: version)
+  @Test(arguments: [SurfaceOrigin.carried, .overdue])
+  func `CARRY-2, CARRY-4: a slow fall without surfaces leaves no debt`(origin: SurfaceOrigin) throws {
+    let venue = RiskMarket(funds: [100_000], insurance: 100_000)
     venue.trade(alice, 5_000, btc)
     let initial = try venue.margin(alice).initial / usd(1) + 1
     venue.setEquity(of: alice, to: initial)
     venue.carry(until: origin)
     fall(venue)
-    #expect(venue.turns.isEmpty == (version == 4))
+    #expect(!venue.turns.isEmpty)
     venue.dead = []
     venue.price(70_000, rounds: 3)
-    #expect(venue.debt == (version == 4 ? usd(150_000 - initial) : 0) && venue.equity(alice) >= 0)
+    #expect(venue.debt == 0 && venue.equity(alice) >= 0)
   }
 
   @Test(arguments: [SurfaceOrigin.carried, .overdue])
@@ -108,14 +104,5 @@ struct CarriedDefaultTests: RiskSuite {
       let (venue, put) = victim(equity: 50_000, isCarried: isCarried)
       #expect((venue.held(bob, put) == -1_000) == isCarried && venue.stage(bob) == nil)
     }
-  }
-
-  @Test func `STOP-13: version 5 closes the matching legs of a conversion although they are carried`() {
-    let venue = RiskMarket(insurance: 50_000, listing: [call, put], version: 5)
-    venue.trade(alice, 1_000, btc, with: bob)
-    venue.tradeSynthetic(bob, 1_000)
-    venue.carry(until: .carried)
-    venue.price(79_000)
-    #expect(venue.positions(bob).isEmpty && wholeDollars(venue.equity(bob)) == 1_000_000)
   }
 }

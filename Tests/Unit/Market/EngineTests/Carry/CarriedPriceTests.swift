@@ -131,11 +131,10 @@ struct CarriedPriceTests: RiskSuite {
     #expect(smile.fault == .none && smile.smile.volatilities.allSatisfy { $0 == 1_000_000 })
   }
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `CARRY-1: a forward that is repeated while the index falls is no change of the basis`(version: ProtocolVersion)
+  @Test func `CARRY-1: a forward that is repeated while the index falls is no change of the basis`()
     throws
   {
-    let venue = RiskMarket(version: version)
+    let venue = RiskMarket()
     for fall in [1_000, 2_000, 3_000] as [Int64] {
       venue.bases = [expiry: fall]
       venue.price(100_000 - fall)
@@ -170,15 +169,6 @@ struct CarriedPriceTests: RiskSuite {
     venue.price(100_000)
     venue.carry(until: .carried)
     #expect(try venue.feed(of: btc).origin == .carried && venue.order(bob, 1, btc) == nil)
-  }
-
-  @Test func `Version 4 neither remembers nor carries a surface`() throws {
-    let venue = RiskMarket(listing: [call], version: 4)
-    venue.loseSurfaces()
-    venue.price(90_000, rounds: 5)
-    let feed = try venue.feed(of: call)
-    #expect(feed.origin == .observed && feed.price == usd(100_000) && feed.time == start + second)
-    #expect(publishedRounds(venue) == [] && !venue.market.state().contains { [110, 111].contains($0[0]) })
   }
 
   // MARK: The return

@@ -35,18 +35,11 @@ struct CarriedTradingTests: RiskSuite {
 
   // MARK: What goes on
 
-  @Test(arguments: [4, newestProtocolVersion])
-  func `CARRY-2: after ten minutes without an option venue, a holder closes a future and withdraws`(
-    version: ProtocolVersion
-  ) {
-    let venue = RiskMarket(funds: [30_000], version: version)
+  @Test func `CARRY-2: after ten minutes without an option venue, a holder closes a future and withdraws`() {
+    let venue = RiskMarket(funds: [30_000])
     venue.trade(alice, 1_000, btc)
     venue.loseSurfaces()
     venue.price(100_000, rounds: 204, every: 3)
-    guard version >= 5 else {
-      #expect(venue.withdraw(alice, 100) == .stalePrice && venue.order(alice, -1_000, btc) != nil)
-      return
-    }
     #expect(venue.withdraw(alice, 100) == nil)
     venue.trade(alice, -1_000, btc)
     #expect(venue.withdraw(alice, 29_900) == nil)

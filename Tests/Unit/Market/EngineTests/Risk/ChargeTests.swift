@@ -8,16 +8,12 @@ import Testing
 @testable import EngineFixtures
 
 struct ChargeTests: RiskSuite {
-  /// From version 5 a grace keeps no step open, which the next test shows.
-  @Test(arguments: [(true, newestProtocolVersion), (true, 4), (false, 4)] as [(Bool, ProtocolVersion)])
-  func `CHARGE-1, CHARGE-2: a winner cannot leave with its gain during doubt or grace, whatever restarts`(
-    inDoubt: Bool, version: ProtocolVersion
-  ) {
-    let venue = RiskMarket(funds: [20_000, 30_000, 100_000], version: version)
+  @Test func `CHARGE-1, CHARGE-2: a winner cannot leave with its gain during doubt, whatever restarts`() {
+    let venue = RiskMarket(funds: [20_000, 30_000, 100_000])
     venue.trade(alice, 1_000, btc, with: bob)
     venue.trade(carol, 1_000, btc)
-    (venue.isReplayed, venue.disputed) = (true, inDoubt ? [FeedKey(0)] : [])
-    venue.price(60_000, every: inDoubt ? 1 : 11)
+    (venue.isReplayed, venue.disputed) = (true, [FeedKey(0)])
+    venue.price(60_000)
     venue.trade(bob, 1_000, btc, with: carol)
     #expect(venue.market.account(bob)?.cash == usd(70_000) && venue.layers.isEmpty)
     #expect(venue.withdraw(bob, 30_001) == .stalePrice && venue.withdraw(bob, 30_000) == nil)
@@ -35,9 +31,8 @@ struct ChargeTests: RiskSuite {
     #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
   }
 
-  @Test(arguments: [5, newestProtocolVersion])
-  func `CHARGE-2: an account that lacks margin cannot give its open gain away for one lot`(version: ProtocolVersion) {
-    let venue = RiskMarket(version: version)
+  @Test func `CHARGE-2: an account that lacks margin cannot give its open gain away for one lot`() {
+    let venue = RiskMarket()
     venue.trade(alice, 1_000, btc, with: bob)
     venue.price(95_000)
     venue.disputed = [FeedKey(0)]
@@ -46,11 +41,10 @@ struct ChargeTests: RiskSuite {
     // One lot frees about 18 USD of margin, and this price costs about 95.
     #expect(venue.order(bob, 1, btc, at: 1_000) == nil)
     venue.order(alice, -1, btc, at: 1_000)
-    let left: Quantity = version == 5 ? 999 : 1_000
-    #expect(venue.held(alice, btc) == left)
+    #expect(venue.held(alice, btc) == 1_000)
 
     #expect(venue.order(bob, 500, btc, at: 95_000) == nil)
-    #expect(venue.order(alice, -500, btc, at: 95_000) == nil && venue.held(alice, btc) == left - 500)
+    #expect(venue.order(alice, -500, btc, at: 95_000) == nil && venue.held(alice, btc) == 500)
   }
 
   @Test func `CHARGE-2: an account can close at the firm mark, however far the doubted one lies above it`() {
@@ -103,15 +97,14 @@ struct ChargeTests: RiskSuite {
     #expect(venue.withdraw(bob, 20_000) == nil)
   }
 
-  /// In version 4 the grace keeps the step open until the settlement. From version 5 it takes a forward in doubt.
-  @Test(arguments: [4, newestProtocolVersion])
-  func `CHARGE-1: a settlement ends its step, and its winners pay`(version: ProtocolVersion) {
+  /// A forward in doubt keeps the step open until the settlement.
+  @Test func `CHARGE-1: a settlement ends its step, and its winners pay`() {
     let future = Market.future(expiry: soon)
-    let venue = RiskMarket(listing: [future], version: version) {
+    let venue = RiskMarket(listing: [future]) {
       ($0.clockRate, $0.liquidation.grace) = (360, Duration64.minute)
     }
     venue.trade(alice, 1_000, future, with: bob)
-    if version > 4 { venue.spoilPrices(of: future) }
+    venue.spoilPrices(of: future)
     venue.price(60_000, every: 11)
     venue.price(60_000, rounds: 7)
     #expect(venue.layers.isEmpty)
@@ -176,22 +169,20 @@ struct ChargeTests: RiskSuite {
     #expect(venue.withdraw(bob, 10_000) == nil)
   }
 
-  /// From version 5 a price can be only one round late, because it is then carried.
-  @Test(arguments: [(4, 2), (newestProtocolVersion, 1)] as [(ProtocolVersion, Int)])
-  func `CHARGE-6: a hedge whose price is late costs nobody anything`(version: ProtocolVersion, rounds: Int) {
-    let venue = RiskMarket(funds: [100_000, 1_000_000], insurance: 50_000, listing: [laterBTC], version: version)
+  /// A price can be only one round late, because it is then carried.
+  @Test func `CHARGE-6: a hedge whose price is late costs nobody anything`() {
+    let venue = RiskMarket(funds: [100_000, 1_000_000], insurance: 50_000, listing: [laterBTC])
     venue.hedgeBobAgainstAlice()
     venue.dead = [FeedKey(0, laterBTC.expiry)]
-    venue.price(130_000, rounds: rounds)
+    venue.price(130_000)
     #expect(venue.equity(bob) == usd(-24_000) && venue.withdraw(alice, 100_000) == .stalePrice)
     venue.dead = []
     venue.price(130_000)
     #expect(venue.turns.isEmpty && venue.equity(bob) == usd(6_000) && venue.withdraw(alice, 100_000) == nil)
   }
 
-  @Test(arguments: [4, newestProtocolVersion])
-  func `CHARGE-6: gains are free again once the hidden debt has gone`(version: ProtocolVersion) {
-    let venue = RiskMarket(funds: [100_000, 1_000_000], listing: [laterBTC], version: version)
+  @Test func `CHARGE-6: gains are free again once the hidden debt has gone`() {
+    let venue = RiskMarket(funds: [100_000, 1_000_000], listing: [laterBTC])
     venue.hedgeBobAgainstAlice()
     (venue.isReplayed, venue.dead) = (true, [FeedKey(0, laterBTC.expiry)])
     venue.price(130_000)

@@ -15,7 +15,7 @@ struct GapFeeTests: RiskSuite {
 
   /// The allowance is 105,000. Dave has two million.
   private func market(
-    funds: Int64, version: ProtocolVersion = 6, configure: (inout MarketGenesis) -> Void = { _ in }
+    funds: Int64, version: ProtocolVersion = newestProtocolVersion, configure: (inout MarketGenesis) -> Void = { _ in }
   ) -> RiskMarket {
     .protected(
       funds: [funds, 1_000_000, 1_000_000, 2_000_000], listing: [laterBTC, call, put], version: version,
@@ -61,9 +61,8 @@ struct GapFeeTests: RiskSuite {
 
   // MARK: No free way past the allowance
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `GAP-6: moving futures through sub-accounts adds nothing beyond the allowance`(version: ProtocolVersion) {
-    let venue = market(funds: 5_000_000, version: version)
+  @Test func `GAP-6: moving futures through sub-accounts adds nothing beyond the allowance`() {
+    let venue = market(funds: 5_000_000)
     venue.trade(alice, 140_000, btc)
     for number in 1...8 as ClosedRange<SubAccountNumber> {
       venue.act(alice, .openSubAccount(number))
@@ -72,14 +71,13 @@ struct GapFeeTests: RiskSuite {
         move([(btc, 92_000)], cash: 3_067_000, sub: number, isBack: true, in: venue)
       }
     }
-    #expect(wholeDollars(exposure(venue).fall) == (version == 5 ? 663_998 : 83_000))
+    #expect(wholeDollars(exposure(venue).fall) == 83_000)
   }
 
-  /// ETH futures come with less cash than they leave with. In version 5 the debt that they brought had room in ETH's
-  /// allowance, and stayed behind in BTC's when they left, because the sum of both debts did not rise by more than 3 %.
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `GAP-6: the room in one coin's allowance cannot be moved into another's`(version: ProtocolVersion) {
-    let venue = market(funds: 9_000_000, version: version)
+  /// ETH futures come with less cash than they leave with. The debt that they bring has room in ETH's allowance, and must not
+  /// stay behind in BTC's when they leave.
+  @Test func `GAP-6: the room in one coin's allowance cannot be moved into another's`() {
+    let venue = market(funds: 9_000_000)
     venue.trade(alice, 80_000, btc)
     venue.trade(alice, 250_000, eth)
     venue.act(alice, .openSubAccount(1))
@@ -90,7 +88,7 @@ struct GapFeeTests: RiskSuite {
         move([(eth, 250_000)], cash: 343_300, sub: 1, isBack: true, in: venue) == nil
       else { break }
     }
-    #expect(version == 5 ? exposure(venue).fall > usd(3 * 105_000) : exposure(venue).fall <= usd(105_000))
+    #expect(exposure(venue).fall <= usd(105_000))
   }
 
   /// Alice's equity counts half for each coin. Her fee is 120, so with a spread of 120 on each future both debts would grow by 180.
@@ -114,7 +112,7 @@ struct GapFeeTests: RiskSuite {
       }
     }
     let venue = RiskMarket.protected(
-      funds: [5_000_000, 1, 1, 9_000_000, 9_000_000, 9_000_000], listing: straddles.joined() + [laterBTC], version: 6,
+      funds: [5_000_000, 1, 1, 9_000_000, 9_000_000, 9_000_000], listing: straddles.joined() + [laterBTC],
       limitsGaps: true
     ) { $0.underlyings.append(UnderlyingTerms(symbol: "SOL")) }
     for (legs, lots) in zip(straddles, [2_000, 48_111, 49_222] as [Quantity]) {
@@ -153,29 +151,28 @@ struct GapFeeTests: RiskSuite {
     #expect(before > usd(105_000) && exposure(venue).fall == before)
   }
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `GAP-6: the fee for a duty always has room, but a stake that may return needs it`(version: ProtocolVersion) {
-    let venue = market(funds: 46_000, version: version)
+  @Test func `GAP-6: the fee for a duty always has room, but a stake that may return needs it`() {
+    let venue = market(funds: 46_000)
     venue.trade(alice, 2_000, btc)
     fillAllowance(of: venue)
     func pay(_ duty: Duty) -> RejectionCode? {
       venue.market.request { port throws(Rejection) in try port.pay(usd(1_000), from: AccountID(alice), for: duty) }
     }
-    #expect(pay(.stake) == (version == 5 ? nil : .insufficientMargin))
+    #expect(pay(.stake) == .insufficientMargin)
     #expect(pay(.bookFee) == nil)
   }
 
   // MARK: Closing, rolling and hedging
 
-  @Test(arguments: [5, 6] as [ProtocolVersion], [true, false])
-  func `GAP-6: a roll at the marks passes, with fees or without`(version: ProtocolVersion, hasFees: Bool) throws {
-    let venue = market(funds: 46_000, version: version) { if !hasFees { $0.fees = FeeSchedule(taker: 0, maker: 0) } }
+  @Test(arguments: [true, false])
+  func `GAP-6: a roll at the marks passes, with fees or without`(hasFees: Bool) throws {
+    let venue = market(funds: 46_000) { if !hasFees { $0.fees = FeeSchedule(taker: 0, maker: 0) } }
     venue.bases[FeedKey(0, laterBTC.expiry)] = 101
     venue.price(100_000, rounds: 2)
     venue.trade(alice, 2_000, btc)
     fillAllowance(of: venue)
     try roll(2_000, in: venue)
-    #expect(venue.positions(alice) == [version == 5 ? btc : laterBTC: 2_000])
+    #expect(venue.positions(alice) == [laterBTC: 2_000])
   }
 
   @Test func `GAP-6: a long can buy a put that lasts, at a spread`() {
@@ -303,7 +300,7 @@ struct GapFeeTests: RiskSuite {
   @Test(arguments: 1...2 as ClosedRange<UInt64>)
   func `GAP-6: at constant prices the debts pass the allowance by at most twice the fees`(seed: UInt64) {
     let venue = RiskMarket.protected(
-      funds: [900_000, 900_000, 900_000], listing: [laterBTC, call, put], version: 6, limitsGaps: true
+      funds: [900_000, 900_000, 900_000], listing: [laterBTC, call, put], limitsGaps: true
     ) { if seed == 1 { $0.fees = FeeSchedule(taker: 0, maker: 0) } }
     var random = SeededRandom(seed: seed)
     let traders = [alice, bob, carol]

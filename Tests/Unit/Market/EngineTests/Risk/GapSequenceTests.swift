@@ -47,7 +47,7 @@ private struct RandomTraders: RiskSuite {
   init(fees: FeeSchedule, seed: UInt64) throws {
     let futures = [Market.future(), Market.future(expiry: Market.friday + Duration64.day)]
     let venue = RiskMarket.protected(
-      funds: [900_000, 900_000, 900_000], listing: [futures[1]] + options, version: 6, limitsGaps: true
+      funds: [900_000, 900_000, 900_000], listing: [futures[1]] + options, limitsGaps: true
     ) { $0.fees = fees }
     venue.act(venue.maker, .createCombo(zip(futures, [1, -1]).map { ComboLeg(instrument: $0, ratio: $1) }))
     roll = try #require(venue.market.result.outcomes[0].combos.first)

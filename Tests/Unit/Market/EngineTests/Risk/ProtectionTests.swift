@@ -10,9 +10,9 @@ import Testing
 
 struct ProtectionTests: RiskSuite {
   /// Bob hedges with a later future, so any tear-up takes a hedge.
-  private func long(equity: Int64, version: ProtocolVersion = newestProtocolVersion) -> RiskMarket {
+  private func long(equity: Int64) -> RiskMarket {
     let venue = RiskMarket.protected(
-      funds: [equity + 1_000, 1_000_000, 1_000_000], listing: [laterBTC], version: version)
+      funds: [equity + 1_000, 1_000_000, 1_000_000], listing: [laterBTC])
     venue.trade(alice, 10_000, btc, with: bob)
     venue.trade(bob, 10_000, laterBTC)
     venue.setEquity(of: alice, to: equity)
@@ -21,12 +21,12 @@ struct ProtectionTests: RiskSuite {
 
   // MARK: The grace
 
-  @Test(arguments: [4, 5] as [ProtocolVersion], [false, true])
-  func `STOP-10: a slide after an outage of 12 seconds leaves no debt`(version: ProtocolVersion, hasOutage: Bool) {
-    let venue = long(equity: 203_581, version: version)
+  @Test(arguments: [false, true])
+  func `STOP-10: a slide after an outage of 12 seconds leaves no debt`(hasOutage: Bool) {
+    let venue = long(equity: 203_581)
     venue.price(100_000, every: hasOutage ? 12 : 1)
     for round in 1...60 as ClosedRange<Int64> { venue.price(100_000 - 500 * round) }
-    #expect(venue.debt == usd(version == 4 && hasOutage ? 96_419 : 0))
+    #expect(venue.debt == 0)
   }
 
   @Test func `STOP-10: above the stop level the grace still leaves time to top up`() {
@@ -66,31 +66,26 @@ struct ProtectionTests: RiskSuite {
 
   // MARK: A margin raise
 
-  @Test(arguments: [4, 5] as [ProtocolVersion], [false, true])
-  func `HALT-11: a deep bid just under the mark fills in a margin raise`(version: ProtocolVersion, isRaised: Bool) {
-    let venue = long(equity: 200_000, version: version)
+  @Test(arguments: [false, true])
+  func `HALT-11: a deep bid just under the mark fills in a margin raise`(isRaised: Bool) {
+    let venue = long(equity: 200_000)
     if isRaised { venue.raiseMargin(percent: 50) }
     for index in stride(from: Int64(99_000), through: 83_000, by: -1_000) {
       venue.act(maker, .cancel(.all), venue.place(10_000, btc, at: index * 997 / 1_000))
       venue.price(index)
     }
     let tornUp = 10_000 + venue.held(bob, btc)
-    if version == 4, isRaised {
-      #expect(tornUp == 7_232 && venue.held(maker, btc) == 0)
-    } else {
-      #expect(tornUp == 0 && venue.held(maker, btc) > 4_000)
-    }
+    #expect(tornUp == 0 && venue.held(maker, btc) > 4_000)
   }
 
   // MARK: Costs
 
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `STOP-11: a small debt does not pass over a deep bid 10 under the mark`(version: ProtocolVersion) {
-    let venue = long(equity: 199_801, version: version)
+  @Test func `STOP-11: a small debt does not pass over a deep bid 10 under the mark`() {
+    let venue = long(equity: 199_801)
     venue.order(maker, 10_000, btc, at: 79_990)
     venue.price(80_000)
-    #expect(venue.held(bob, btc) == (version == 4 ? 0 : -10_000) && venue.held(alice, btc) == 0)
-    #expect(venue.ownFunds == usd(105_000 - (version == 4 ? 199 : 299)))
+    #expect(venue.held(bob, btc) == -10_000 && venue.held(alice, btc) == 0)
+    #expect(venue.ownFunds == usd(105_000 - 299))
   }
 
   @Test(arguments: [true, false])
@@ -106,51 +101,12 @@ struct ProtectionTests: RiskSuite {
     for case .trade(let trade) in venue.events[earlier...] { #expect(trade.takerFee == 0 && trade.makerFee >= 0) }
   }
 
-  // MARK: A basis that moves
-
-  /// Alice is long forty futures of one expiry and short forty of the next day's, or the reverse, at her initial margin.
-  private func basisTrade(isLong: Bool, version: ProtocolVersion) -> RiskMarket {
-    let venue = RiskMarket.protected(funds: [1_000_000], listing: [laterBTC], version: version)
-    venue.trade(alice, isLong ? 40_000 : -40_000, btc)
-    venue.trade(alice, isLong ? -40_000 : 40_000, laterBTC)
-    venue.setEquity(of: alice, to: 188_880)
-    return venue
-  }
-
-  /// Her stop level is 1.26 % of one leg. The first step ends just above it, so the second shows the worst case.
-  @Test(
-    arguments: [4, 5] as [ProtocolVersion],
-    [([3_400, 3_100], 71_120), ([3_450, 1_300], 1_120), ([3_450, 1_150], 0)] as [([Int64], Int64)])
-  func `STOP-1: a step of one forward alone leaves a debt if it exceeds the small stop level of a basis trade`(
-    version: ProtocolVersion, path: (falls: [Int64], debt: Int64)
-  ) {
-    let venue = basisTrade(isLong: true, version: version)
-    for fall in path.falls {
-      venue.bases[FeedKey(0, btc.expiry), default: 0] -= fall
-      venue.price(100_000)
-    }
-    #expect(venue.debt == usd(path.debt))
-  }
-
-  @Test(arguments: [true, false], [true, false])
-  func `STOP-1: steps of one percent in one forward alone leave no debt`(isLong: Bool, movesLater: Bool) {
-    let venue = basisTrade(isLong: isLong, version: 5)
-    var forward: Int64 = 100_000
-    for _ in 0..<20 {
-      forward = forward * (isLong == movesLater ? 101 : 99) / 100
-      venue.bases[FeedKey(0, (movesLater ? laterBTC : btc).expiry)] = forward - 100_000
-      venue.price(100_000)
-    }
-    #expect(venue.debt == 0 && abs(venue.held(alice, btc)) < 4_000)
-  }
-
   // MARK: A smile that jumps
 
   /// Alice is short ten puts, and a fall takes her below her stop level in the round in which volatility doubles.
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `STOP-12: no option is closed at a mark that ignores a jump of its smile`(version: ProtocolVersion) throws {
+  @Test func `STOP-12: no option is closed at a mark that ignores a jump of its smile`() throws {
     let put = Market.option(85_000, .put, expiry: start + 27 * Duration64.day)
-    let venue = RiskMarket.protected(funds: [130_000, 1_000_000], listing: [put], version: version)
+    let venue = RiskMarket.protected(funds: [130_000, 1_000_000], listing: [put])
     venue.trade(alice, -10_000, put, with: bob)
     (venue.isReplayed, venue.volatility) = (true, 800_000)
     venue.price(76_000)
@@ -161,8 +117,8 @@ struct ProtectionTests: RiskSuite {
     var prices: Set<Price> = []
     for case .positionMoved(_, _, put, _, let price, _) in venue.events { prices.insert(price) }
     #expect(confirmed - doubted > usd(2_000) && venue.held(bob, put) < 10_000)
-    #expect(prices == [version == 4 ? doubted : confirmed] && (heldInDoubt == 10_000) == (version == 5))
-    #expect(wholeDollars(venue.equity(bob)) == (version == 4 ? 1_101_350 : 1_120_641))
+    #expect(prices == [confirmed] && heldInDoubt == 10_000)
+    #expect(wholeDollars(venue.equity(bob)) == 1_120_641)
   }
 
   /// The short futures hedge her puts, so the house leaves them until she has bought the puts back herself.

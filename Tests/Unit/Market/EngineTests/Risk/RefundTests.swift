@@ -13,9 +13,8 @@ struct RefundTests: RiskSuite {
 
   // MARK: Refunds
 
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `CHARGE-8: nobody stays charged for a debt that a resting bid recovers`(version: ProtocolVersion) {
-    let venue = RiskMarket.protected(funds: [3_300_000, 4_000_000], version: version, limitsGaps: true)
+  @Test func `CHARGE-8: nobody stays charged for a debt that a resting bid recovers`() {
+    let venue = RiskMarket.protected(funds: [3_300_000, 4_000_000], limitsGaps: true)
     venue.trade(alice, 100_000, btc, with: bob)
     venue.setEquity(of: alice, to: 3_239_981)
     venue.order(maker, 100_000, btc, at: 67_700)
@@ -23,8 +22,8 @@ struct RefundTests: RiskSuite {
     venue.isReplayed = true
     venue.price(65_400)
     #expect(venue.debt == usd(220_019) && venue.paid(by: bob) == usd(115_019) && venue.held(maker, btc) == 100_000)
-    #expect(venue.ownFunds == usd(version == 4 ? 220_019 : 105_000))
-    #expect(venue.equity(bob) - before == usd(3_460_000 - (version == 4 ? 115_019 : 0)))
+    #expect(venue.ownFunds == usd(105_000))
+    #expect(venue.equity(bob) - before == usd(3_460_000))
   }
 
   /// A fall to 60,000 leaves Alice a debt of 20,000. The house's capital pays 2,000 and the insurance fund 3,000. Carol and Dave pay
@@ -101,12 +100,9 @@ struct RefundTests: RiskSuite {
 
   /// The same moves, but Alice and Carol close their ETH while its price is disputed. Alice is flat once her BTC is torn up, and
   /// her gain of 8,000 is certain. Carol's debt shows only when the dispute ends, and nobody else has gained from her loss.
-  /// Since version 6 her realised gain counts while she still has the BTC, so that much of the charge is only deferred (STOP-2).
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `CHARGE-5: a debtor without positions repays its open gain only when the step has ended`(
-    version: ProtocolVersion
-  ) {
-    let venue = RiskMarket(funds: [24_000, 30_000, 4_000], version: version)
+  /// Her realised gain counts while she still has the BTC, so that much of the charge is only deferred (STOP-2).
+  @Test func `CHARGE-5: a debtor without positions repays its open gain only when the step has ended`() {
+    let venue = RiskMarket(funds: [24_000, 30_000, 4_000])
     venue.trade(alice, 1_000, btc, with: bob)
     venue.trade(alice, 5_000, eth, with: carol)
     (venue.isReplayed, venue.disputed) = (true, [FeedKey(1), FeedKey(1, eth.expiry)])
@@ -116,7 +112,7 @@ struct RefundTests: RiskSuite {
     #expect(gain >= usd(8_000) && venue.equity(carol) == usd(4_000) - gain)
 
     venue.price(60_000, eth: 5_600)
-    #expect(venue.staysCharged(bob) == usd(16_000) - (version == 5 ? 0 : gain))
+    #expect(venue.staysCharged(bob) == usd(16_000) - gain)
     #expect(venue.positions(alice).isEmpty)
     #expect(venue.withdraw(alice, 1) != nil)
     venue.market.house = restarted(&venue.market.house)
@@ -159,22 +155,16 @@ struct RefundTests: RiskSuite {
   // MARK: The debtor's other money
 
   /// Each withdrawal is large, and so waits for a day.
-  @Test(arguments: [4, 5] as [ProtocolVersion])
-  func `CHARGE-7: a debtor's waiting withdrawals pay before anybody else, the newest first`(version: ProtocolVersion) {
-    let venue = RiskMarket.protected(funds: [560_000, 1_000_000], version: version)
+  @Test func `CHARGE-7: a debtor's waiting withdrawals pay before anybody else, the newest first`() {
+    let venue = RiskMarket.protected(funds: [560_000, 1_000_000])
     venue.trade(alice, 10_000, btc, with: bob)
     venue.setEquity(of: alice, to: 550_000)
     for amount in [130_000, 120_000, 100_000] as [Int64] { #expect(venue.withdraw(alice, amount) == nil) }
     venue.isReplayed = true
     venue.price(60_000)
     let waiting = venue.market.house.withdrawals(from: 0, limit: 9).map { wholeDollars($0.record.amount) }
-    if version == 4 {
-      #expect(venue.debt == usd(200_000) && venue.staysCharged(bob) == usd(95_000))
-      #expect(waiting == [130_000, 120_000, 100_000])
-    } else {
-      #expect(venue.debt == 0 && venue.ownFunds >= usd(105_000) && venue.equity(alice) == usd(20_000))
-      #expect(waiting == [130_000])
-    }
+    #expect(venue.debt == 0 && venue.ownFunds >= usd(105_000) && venue.equity(alice) == usd(20_000))
+    #expect(waiting == [130_000])
   }
 
   @Test func `CHARGE-7: an authorised withdrawal stays, because it may have been paid`() {
@@ -187,17 +177,17 @@ struct RefundTests: RiskSuite {
   }
 
   /// Only a serving validator's bond is locked.
-  @Test(arguments: [4, 5] as [ProtocolVersion], [false, true])
-  func `CHARGE-7: a bond pays as much as is needed, unless it is locked`(version: ProtocolVersion, isLocked: Bool) {
+  @Test(arguments: [false, true])
+  func `CHARGE-7: a bond pays as much as is needed, unless it is locked`(isLocked: Bool) {
     let debtor = isLocked ? Market.validators[0] : alice
-    let venue = RiskMarket.protected(funds: [1, 1_000_000], version: version)
+    let venue = RiskMarket.protected(funds: [1, 1_000_000])
     venue.setEquity(of: debtor, to: 600_000)
     #expect(venue.act(debtor, .postBond(amount: usd(300_000))) == nil)
     venue.trade(debtor, 10_000, btc, with: bob)
     venue.setEquity(of: debtor, to: 200_000)
     venue.isReplayed = true
     venue.price(60_000)
-    let isRecalled = version == 5 && !isLocked
+    let isRecalled = !isLocked
     // Beside the debt it releases 1 % of the margin, which can pay for the sale. Nobody bids here, so the debtor keeps that.
     let bond = venue.market.house.standing(of: debtor).bond
     #expect(bond + venue.equity(debtor) == usd(isRecalled ? 100_000 : 300_000))

@@ -13,13 +13,13 @@ struct RepairTests: RiskSuite {
   private let highCall = Market.option(110_000), highPut = Market.option(110_000, .put)
 
   private func long(
-    version: ProtocolVersion = newestProtocolVersion, configure: (inout MarketGenesis) -> Void = { _ in }
+    configure: (inout MarketGenesis) -> Void = { _ in }
   )
     -> RiskMarket
   {
     let venue = RiskMarket(
       funds: [200_000, 1_000_000, 1_000_000, 1_000_000], insurance: 100_000,
-      listing: [call, put, highCall, highPut, laterBTC], version: version
+      listing: [call, put, highCall, highPut, laterBTC]
     ) {
       $0.risk.surfaceMove = 150_000
       configure(&$0)
@@ -29,10 +29,10 @@ struct RepairTests: RiskSuite {
   }
 
   /// Bob has a conversion on 200,000, and a fall to 84,000 takes most of his futures.
-  private func tornConversion(version: ProtocolVersion = newestProtocolVersion, before: (RiskMarket) -> Void)
+  private func tornConversion(before: (RiskMarket) -> Void)
     -> RiskMarket
   {
-    let venue = long(version: version)
+    let venue = long()
     venue.tradeSynthetic(bob, 10_000)
     venue.setEquity(of: bob, to: 200_000)
     before(venue)
@@ -74,11 +74,10 @@ struct RepairTests: RiskSuite {
     #expect(venue.equity(carol) >= usd(31_500 - 315), "\(venue.equity(carol))")
   }
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `STOP-16: a maker with conversions and dust keeps nine tenths through twelve cures`(version: ProtocolVersion) {
+  @Test func `STOP-16: a maker with conversions and dust keeps nine tenths through twelve cures`() {
     let longs = (0..<12).map { key(12 + $0) }
     let venue = RiskMarket.protected(
-      funds: [1, 3_000_000] + longs.map { _ in 100_000 }, listing: [call, put, highCall], version: version)
+      funds: [1, 3_000_000] + longs.map { _ in 100_000 }, listing: [call, put, highCall])
     for (place, trader) in longs.enumerated() {
       venue.trade(trader, 1_000, btc, with: bob)
       venue.setEquity(of: trader, to: 19_500 + 500 * Int64(place))
@@ -90,8 +89,7 @@ struct RepairTests: RiskSuite {
     for index in stride(from: 97_000 as Int64, through: 72_000, by: -1_000) { venue.price(index) }
     #expect(venue.held(bob, btc) > -93_000)
     #expect(venue.held(bob, put) < -85_000 && venue.debt == 0)
-    #expect(
-      (venue.equity(bob) > usd(297_000)) == (version == 6) && (venue.equity(bob) < usd(270_000)) == (version == 5))
+    #expect(venue.equity(bob) > usd(297_000))
   }
 
   /// Bob is short 5 futures in all, and the tear-up would leave him long as many.
@@ -226,10 +224,9 @@ struct RepairTests: RiskSuite {
 
   // MARK: Doubted prices
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `STOP-12, STOP-16: no option changes hands while a jump of its smile is pending`(version: ProtocolVersion) {
-    let venue = tornConversion(version: version) { $0.volatility = 700_000 }
-    #expect((venue.held(maker, put) == 10_000) == (version == 6))
+  @Test func `STOP-12, STOP-16: no option changes hands while a jump of its smile is pending`() {
+    let venue = tornConversion() { $0.volatility = 700_000 }
+    #expect(venue.held(maker, put) == 10_000)
     venue.price(84_000)
     #expect(venue.held(bob, put) > -3_000 && areHedged([bob], in: venue))
   }
@@ -254,16 +251,15 @@ struct RepairTests: RiskSuite {
     #expect(venue.held(bob, btc) == -10_000 && venue.held(carol, btc) > -3_000 && areHedged([bob, carol], in: venue))
   }
 
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `STOP-16: a leg without a usable price is closed when its price returns`(version: ProtocolVersion) {
-    let venue = long(version: version)
+  @Test func `STOP-16: a leg without a usable price is closed when its price returns`() {
+    let venue = long()
     venue.trade(bob, 10_000, laterBTC)
     venue.spoilPrices(of: laterBTC)
     venue.price(84_000, rounds: 2)
     #expect(venue.held(bob, btc) > -3_000 && venue.held(bob, laterBTC) == 10_000)
     venue.disputed = []
     venue.price(84_000, rounds: 2)
-    #expect((venue.held(bob, laterBTC) < 3_000) == (version == 6))
+    #expect(venue.held(bob, laterBTC) < 3_000)
   }
 
   @Test func `STOP-16: a waiting repair leaves alone what the owner has chosen instead`() {
@@ -286,12 +282,12 @@ struct RepairTests: RiskSuite {
   // MARK: Harmless acts
 
   /// Bob hedges Alice's futures with options of a later expiry, and buys one more lot while his repair waits for their smile.
-  @Test(arguments: [(5, false), (5, true), (6, false), (6, true)] as [(ProtocolVersion, Bool)])
-  func `STOP-16: a small purchase does not cost a waiting holder its repair`(version: ProtocolVersion, buys: Bool) {
+  @Test(arguments: [false, true])
+  func `STOP-16: a small purchase does not cost a waiting holder its repair`(buys: Bool) {
     let (call, put) = (
       Market.option(100_000, expiry: laterBTC.expiry), Market.option(100_000, .put, expiry: laterBTC.expiry)
     )
-    let venue = RiskMarket(funds: [200_000, 500_000], listing: [call, put], version: version) {
+    let venue = RiskMarket(funds: [200_000, 500_000], listing: [call, put]) {
       $0.risk.surfaceMove = 150_000
     }
     venue.trade(alice, 10_000, btc, with: bob)
@@ -301,14 +297,14 @@ struct RepairTests: RiskSuite {
     venue.price(84_000)
     if buys { venue.trade(bob, 1, eth) }
     venue.price(84_000)
-    #expect((venue.held(bob, put) == -10_000) == (version == 5 && buys))
+    #expect(venue.held(bob, put) != -10_000)
   }
 
   /// Bob's calendar spread has lost in the usable expiry what it has gained in the disputed one. He closes both legs, a little at a
-  /// time. That leaves him a well covered future of ETH, and a gain that the house does not count under version 5.
-  @Test(arguments: [(5, false), (5, true), (6, false), (6, true)] as [(ProtocolVersion, Bool)])
-  func `STOP-2: closing a hedge without a usable price causes no liquidation`(version: ProtocolVersion, closes: Bool) {
-    let venue = RiskMarket(funds: [1_000_000, 1_000_000], listing: [laterBTC], version: version)
+  /// time. That leaves him a well covered future of ETH, and a realised gain that the house must count.
+  @Test(arguments: [false, true])
+  func `STOP-2: closing a hedge without a usable price causes no liquidation`(closes: Bool) {
+    let venue = RiskMarket(funds: [1_000_000, 1_000_000], listing: [laterBTC])
     venue.trade(bob, -1_000, btc)
     venue.trade(bob, 1_000, laterBTC)
     venue.trade(bob, 10_000, eth)
@@ -322,7 +318,7 @@ struct RepairTests: RiskSuite {
     }
     // ETH loses so much that his equity without the open gain is below its stop level.
     venue.price(110_000, eth: 1_040, rounds: 2)
-    #expect(venue.equity(bob) == usd(10_400) && (venue.held(bob, eth) < 10_000) == (version == 5 && closes))
+    #expect(venue.equity(bob) == usd(10_400) && venue.held(bob, eth) == 10_000)
   }
 
   // MARK: The upgrade

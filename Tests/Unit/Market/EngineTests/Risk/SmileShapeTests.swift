@@ -41,13 +41,11 @@ extension RiskMarket {
 }
 
 struct SmileShapeTests: RiskSuite {
-  @Test(arguments: [5, 6] as [ProtocolVersion])
-  func `MARGIN-8: a butterfly leaves no debt when the middle of its smile rises`(version: ProtocolVersion) throws {
-    let venue = try RiskMarket.withButterfly(version: version)
+  @Test func `MARGIN-8: a butterfly leaves no debt when the middle of its smile rises`() throws {
+    let venue = try RiskMarket.withButterfly()
     venue.smile = nil
     venue.price(100_000, rounds: 3)
-    #expect(venue.layers.isEmpty == (version == 6))
-    #expect((venue.equity(alice) > 0) == (version == 6))
+    #expect(venue.layers.isEmpty && venue.equity(alice) > 0)
   }
 
   @Test func `MARGIN-8: the initial margin covers every move of the knots that it names`() throws {
@@ -128,14 +126,11 @@ struct SmileShapeTests: RiskSuite {
       Market.option(90_000, expiry: expiry): 7_000, Market.option(100_000, expiry: expiry): -10_000,
       Market.option(110_000, expiry: expiry): 5_000, Market.future(expiry: expiry): -1_700,
     ]
-    let margins = try [5, 6].map { (version: ProtocolVersion) in
-      let venue = RiskMarket(listing: legs.keys.sorted(), version: version)
-      venue.volatility = 500_000
-      venue.price(100_000, rounds: 3)
-      let margin = try venue.margin(of: legs)
-      return [margin.initial, margin.maintenance].map { ($0 + usd(1) / 2) / usd(1) }
-    }
-    #expect(margins == [[12_340, 7_341], [24_492, 17_062]])
+    let venue = RiskMarket(listing: legs.keys.sorted())
+    venue.volatility = 500_000
+    venue.price(100_000, rounds: 3)
+    let margin = try venue.margin(of: legs)
+    #expect([margin.initial, margin.maintenance].map(wholeDollars) == [24_492, 17_062])
   }
 
   @Test func `MARGIN-8, WATCH-1: an account that only the shapes put in breach gets its margin call`() throws {

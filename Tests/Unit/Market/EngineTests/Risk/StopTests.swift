@@ -47,27 +47,24 @@ struct StopTests: RiskSuite {
     arguments: [Market.future(underlying: 1), Market.option(100_000, expiry: Market.friday + Duration64.day)],
     [83_000, 70_000] as [Int64])
   func `STOP-2: dust without a price shields nobody`(dust: InstrumentID, index: Int64) {
-    for version in [4, newestProtocolVersion] {
-      let venue = RiskMarket(insurance: 50_000, listing: dust == eth ? [] : [dust], version: version)
-      venue.trade(alice, 1_000, btc)
-      venue.trade(alice, 1, dust)
-      if dust == eth { venue.dead = [FeedKey(1), FeedKey(1, eth.expiry)] } else { venue.spoilPrices(of: dust) }
-      venue.price(100_000, every: 4)
-      venue.price(index)
-      #expect(venue.held(alice, btc) < 250 && venue.held(alice, dust) == 1)
-      // The credits of one lot are less than the price range of 18 USD.
-      #expect(venue.equity(alice) > usd(-18))
-      venue.dead = []
-      venue.disputed = []
-      venue.price(index)
-      #expect(venue.equity(alice) >= 0)
-    }
+    let venue = RiskMarket(insurance: 50_000, listing: dust == eth ? [] : [dust])
+    venue.trade(alice, 1_000, btc)
+    venue.trade(alice, 1, dust)
+    if dust == eth { venue.dead = [FeedKey(1), FeedKey(1, eth.expiry)] } else { venue.spoilPrices(of: dust) }
+    venue.price(100_000, every: 4)
+    venue.price(index)
+    #expect(venue.held(alice, btc) < 250 && venue.held(alice, dust) == 1)
+    // The credits of one lot are less than the price range of 18 USD.
+    #expect(venue.equity(alice) > usd(-18))
+    venue.dead = []
+    venue.disputed = []
+    venue.price(index)
+    #expect(venue.equity(alice) >= 0)
   }
 
-  @Test(arguments: [4, newestProtocolVersion])
-  func `STOP-2: options without a price get no credit for a move that they do not hedge`(version: ProtocolVersion) {
+  @Test func `STOP-2: options without a price get no credit for a move that they do not hedge`() {
     let call = Market.option(110_000, expiry: soon)
-    let venue = RiskMarket(listing: [call], version: version)
+    let venue = RiskMarket(listing: [call])
     venue.trade(alice, 25_000, eth)
     venue.trade(alice, 1, btc)
     venue.trade(alice, 3_000, call)
@@ -140,13 +137,12 @@ struct StopTests: RiskSuite {
     #expect(venue.held(bob, btc) == -1_000 && venue.held(carol, btc) == 0 && venue.equity(carol) == usd(1_021_000))
   }
 
-  /// In version 5 a lot may cost 1 % of its margin. A repair may cost 1 % of Bob's equity, which is 60 (STOP-16).
-  @Test(
-    arguments: [(5, 110, true), (5, 125, false), (6, 55, true), (6, 65, false)] as [(ProtocolVersion, Int64, Bool)])
-  func `STOP-4, STOP-6: who loses a hedge is cured in that block, for at most one percent of the margin`(
-    version: ProtocolVersion, discount: Int64, fills: Bool
+  /// A repair may cost 1 % of Bob's equity, which is 60 (STOP-16).
+  @Test(arguments: [(55, true), (65, false)] as [(Int64, Bool)])
+  func `STOP-4, STOP-6: who loses a hedge is cured in that block, for at most one percent of its equity`(
+    discount: Int64, fills: Bool
   ) throws {
-    let venue = RiskMarket(insurance: 50_000, listing: [laterBTC], version: version)
+    let venue = RiskMarket(insurance: 50_000, listing: [laterBTC])
     venue.hedgeBobAgainstAlice()
     venue.order(carol, 1_000, laterBTC, at: 79_000 - discount)
     venue.isReplayed = true
@@ -157,8 +153,9 @@ struct StopTests: RiskSuite {
   }
 
   @Test(arguments: [(.call, 100_010), (.put, 99_990)] as [(InstrumentKind, Int64)])
-  func `STOP-1, STOP-6: a fully collateralised spread loses only the matching lots`(kind: InstrumentKind, strike: Int64)
-  {
+  func `W4, STOP-1, STOP-6: a fully collateralised spread loses only the matching lots`(
+    kind: InstrumentKind, strike: Int64
+  ) {
     let (near, far) = (Market.option(100_000, kind), Market.option(strike, kind))
     let venue = RiskMarket(funds: [20_000, 1_700], insurance: 50_000, listing: [near, far])
     venue.act(bob, .setMarginMode(collateralised: true))

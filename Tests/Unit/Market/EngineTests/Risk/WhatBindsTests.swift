@@ -10,12 +10,10 @@ import Wire
 @testable import EngineFixtures
 
 struct WhatBindsTests: RiskSuite {
-  private static let versions: [ProtocolVersion] = [4, 5, newestProtocolVersion]
-
   /// A fall of a third would leave Alice a debt of 8,333 and Bob one of 13,333, which leaves 333 of the allowance. Carol has
   /// only cash.
-  private func fullHouse(version: ProtocolVersion = newestProtocolVersion) -> RiskMarket {
-    let venue = RiskMarket(funds: [125_000, 20_000, 40_000], insurance: 22_000, version: version) {
+  private func fullHouse() -> RiskMarket {
+    let venue = RiskMarket(funds: [125_000, 20_000, 40_000], insurance: 22_000) {
       $0.network = "main"
     }
     venue.trade(alice, 4_000, btc)
@@ -57,11 +55,10 @@ struct WhatBindsTests: RiskSuite {
 
   // MARK: The withdrawable amount
 
-  @Test(arguments: versions)
-  func `GAP-2: under a full allowance the withdrawable amount binds, and not the excess`(version: ProtocolVersion)
+  @Test func `GAP-2: under a full allowance the withdrawable amount binds, and not the excess`()
     throws
   {
-    let venue = fullHouse(version: version)
+    let venue = fullHouse()
     let shown = try limits(alice, venue)
     let gap = try #require(shown.gaps.first)
     #expect(try venue.margin(alice).excess > usd(40_000))
@@ -99,9 +96,8 @@ struct WhatBindsTests: RiskSuite {
 
   // MARK: Refusals
 
-  @Test(arguments: versions)
-  func `GAP-2: every way past a full allowance is refused under its name`(version: ProtocolVersion) {
-    let venue = fullHouse(version: version)
+  @Test func `GAP-2: every way past a full allowance is refused under its name`() {
+    let venue = fullHouse()
     let quote = FirmQuote(
       chain: Market.chain, signer: maker, taker: AccountID(alice), legs: [ComboLeg(instrument: btc, ratio: 1)],
       side: .sell, price: usd(100_000), quantity: 1_000, number: Nonce.make(time: venue.market.time, random: 9_999),
@@ -171,11 +167,11 @@ struct WhatBindsTests: RiskSuite {
 
   // MARK: On a random walk
 
-  @Test(arguments: versions, [1, 2] as [UInt64])
-  func `What is shown binds to the unit through moves, disputes and an outage`(version: ProtocolVersion, seed: UInt64)
+  @Test(arguments: [1, 2] as [UInt64])
+  func `What is shown binds to the unit through moves, disputes and an outage`(seed: UInt64)
     throws
   {
-    let venue = fullHouse(version: version)
+    let venue = fullHouse()
     var random = SeededRandom(seed: seed)
     var price: Int64 = 100_000
     var seen: Set<BindingRule> = []
