@@ -2,7 +2,7 @@
 
 import Clearing
 import Ledger
-package import Primitives
+import Primitives
 
 /// Returns a fault unless the pool has a turn in every round.
 package func crowdedPool() -> String? {
@@ -11,13 +11,10 @@ package func crowdedPool() -> String? {
 }
 
 /// The numbers of the pools that have a turn, for each of three rounds. Each pool holds one position.
-/// Nil if a pool cannot be opened, or the traders leave work over. `prepare` gets the house before anybody trades.
-package func poolTurnsInCrowd(
-  pools: UInt8, version: ProtocolVersion = newestProtocolVersion, prepare: (LargeHouse) -> Void = { _ in }
-) -> [[UInt8]]? {
+/// Nil if a pool cannot be opened, or the traders leave work over.
+package func poolTurnsInCrowd(pools: UInt8) -> [[UInt8]]? {
   // A block has work for 256 of these traders, and each round has only one block.
-  let market = LargeHouse(funds: Array(repeating: 2_100, count: 300), version: version)
-  prepare(market)
+  let market = LargeHouse(funds: Array(repeating: 2_100, count: 300))
   let future = market.contracts[22]
   let numbers = Array(0..<pools)
   market.block(market.traders.flatMap { market.trade($0, [(100, future)]) })

@@ -59,8 +59,8 @@ package final class LargeHouse {
   }
 
   /// Each is long 0.005 BTC in a future and holds nine options of three expiries. One in ten is leveraged four times.
-  package convenience init(accounts: Int, version: ProtocolVersion = newestProtocolVersion) {
-    self.init(funds: (0..<accounts).map { $0 % 10 == 0 ? 130 : 600 }, version: version)
+  package convenience init(accounts: Int) {
+    self.init(funds: (0..<accounts).map { $0 % 10 == 0 ? 130 : 600 })
     var legs: [(Quantity, InstrumentID)] = [(5, contracts[22])]
     for first in [5, 16, 27] { legs += [(1, contracts[first]), (1, contracts[first + 2]), (-1, contracts[first + 4])] }
     let (offers, takes) = (legs.map { order(-1_000 * $0, $1) }, legs.map { order($0, $1, .ioc) })
