@@ -96,4 +96,32 @@ import ZeroKnowledge
     #expect(book.claim(2) == nil && book.received == paid)
     book.expectSound()
   }
+
+  @Test func `ZK-14, CHARGE-8 A refund that reaches the pool after its claims is passed on`() throws {
+    let book = TestBook.closing()
+    let (network, future) = (book.network, book.network.market.future)
+    let ether = try #require(InstrumentID(underlying: 1, kind: .future, expiry: future.expiry, strike: 0))
+    let listing = Listing(instrument: ether, tick: SimulatedMarket.tick, lot: 1)
+    #expect(network.send(.list([listing]), by: network.authority) == nil)
+    book.wait(2)
+    let debtor = SimulatedNetwork.signer("debtor")
+    network.fund(debtor.account, dollars(45_000))
+    #expect(network.trade(future, lots: 2_000, buyer: book.member, seller: debtor) == nil)
+    #expect(network.trade(ether, lots: 1_000, buyer: debtor, seller: network.traders[4]) == nil)
+    book.commitHedged([2_000, 0])
+
+    // The pool is the only winner, and is charged. The debtor keeps its ETH, whose price is in doubt until the book has closed.
+    network.publishesPrices = false
+    network.indexPrices[0] = dollars(140_000)
+    for _ in 0..<35 { network.makeDividedRound([dollars(140_000), dollars(4_200)]) }
+    #expect(book.claim(0) == nil && book.claim(1) == nil)
+    #expect(book.received == [dollars(130_000), dollars(50_000)] && book.remainders.count == 1)
+
+    // The debtor gains 1,000. The clients have been paid in full, so the refund is the member's.
+    network.indexPrices[1] = dollars(5_000)
+    network.publishesPrices = true
+    book.wait(3)
+    #expect(book.remainders.dropFirst() == [dollars(1_000)] && book.pool.cash == 0)
+    book.expectSound()
+  }
 }
