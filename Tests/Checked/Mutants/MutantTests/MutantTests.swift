@@ -111,6 +111,8 @@ enum Arena: Sendable {
 
   private func violation(_ options: SimulationOptions, _ help: Help) -> String? {
     var options = options
+    // Some storms draw an earlier version, and a bug has to show under the newest.
+    if options.upgrade == nil { options.version = newestProtocolVersion }
     help.apply(to: &options)
     return Simulation(options).run().violations.first?.description
   }
@@ -328,8 +330,8 @@ extension Mutant {
 
   private static let seeds: [Mutant: UInt64] = [
     .withdrawableIgnoresAllowance: 3, .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19,
-    .fallbackAfterFinalize: 24, .finalizeAfterFallback: 23, .voteUnverified: 5, .headerUnverified: 20,
-    .viewsBetweenUnchecked: 17, .executedRootUnchecked: 18, .timestampUnchecked: 17, .amnesiacVotes: 21,
+    .fallbackAfterFinalize: 27, .finalizeAfterFallback: 23, .voteUnverified: 5, .headerUnverified: 20,
+    .viewsBetweenUnchecked: 17, .executedRootUnchecked: 18, .timestampUnchecked: 18, .amnesiacVotes: 21,
     .amnesiaFloorForgotten: 13, .votesNotRewritten: 42, .batchesNotRewritten: 1, .readAsksOnlyItself: 10,
     .readBeforeExecution: 115, .journalChecksumIgnored: 21, .journalEndMarkIgnored: 3, .rollbackKeepsTree: 78,
     .lastComeFirstServed: 7, .settlementUnrounded: 13, .auctionHeldForFree: 3, .outflowCountedPerAccount: 31,
