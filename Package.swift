@@ -90,7 +90,8 @@ area("Ordering") {
   module("Gossip", uses: ["Sodium", "Wire"])
   // Measures load and network conditions, and chooses timer and batch settings from them
   module("Tuning", uses: ["Pricing"])
-  tests("Election", "Coin", "CommitteeKey", "Tuning")
+  tests("Election", "Coin", uses: ["DealtCoins"])
+  tests("CommitteeKey", "Tuning")
   tests("Consensus", uses: ["ConsensusFixtures"])
   tests("Gossip", uses: ["GossipFixtures"], code: .optimised)
 }
@@ -224,6 +225,8 @@ area("CLI") {
 
 // The laboratory, which is in no release.
 testFolder("Lab") {
+  // Threshold coins from a trusted dealer, which anybody can predict
+  module("DealtCoins", uses: ["CommitteeKey"])
   // A naive second clearing engine and a plaintext private book
   module("Reference", uses: ["Clearing"])
   // Virtual time, network and disks around many replicas
@@ -237,7 +240,7 @@ testFolder("Lab") {
   // A proxy that delays or breaks the loopback links between validators
   module("PeerProxy", uses: ["CPoll", "Primitives"])
   // Attacks, frauds, tuning trials and special benchmarks on real processes
-  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "PeerProxy", "Training"])
+  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "DealtCoins", "PeerProxy", "Training"])
   // Simulations, special benchmarks, training, and frauds on a devnet
   module("LabCommands", uses: ["Experiments", "OperatorCommands", "Topologies"], .unoptimised)
   // The laboratory's entry point
@@ -268,7 +271,7 @@ testFolder("Fixtures") {
   fixtures("BookProofs", uses: ["ZeroKnowledge"])
   fixtures("Outage", uses: ["Outage"])
   fixtures("Engine", uses: ["Statements"])
-  fixtures("Consensus", uses: ["CommitteeKey"])
+  fixtures("Consensus", uses: ["DealtCoins"])
   fixtures("Gossip", uses: ["Gossip"], code: .optimised)
   fixtures("Links", uses: ["BlockSimulator"])
   fixtures("Segments", uses: ["BlockSimulator", "Simulator"])
@@ -280,7 +283,7 @@ testFolder("Fixtures") {
 }
 testFolder("Fuzz") {
   let decoders = ["Channel", "History", "Reliability", "Replica", "Statements", "Storage"]
-  module("FuzzTargets", uses: decoders + ["BlockSimulator"], .unoptimised)
+  module("FuzzTargets", uses: decoders + ["BlockSimulator", "DealtCoins"], .unoptimised)
   let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server", "VaultServices"]
   module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures", "Topologies"], .unoptimised)
   module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)

@@ -13,7 +13,7 @@
 
 import Glibc
 import Ledger
-import Primitives
+package import Primitives
 import Sodium
 import Wire
 
@@ -38,27 +38,32 @@ public struct JournalContents: Hashable, Sendable {
   var sequence: UInt64
   var generation: UInt64
 
+  /// A journal that was written whole up to `end`, where the group with the number `sequence` goes.
+  package static func clean(_ records: [[UInt8]], end: Int, sequence: UInt64, generation: UInt64) -> JournalContents {
+    JournalContents(records: records, condition: .clean, end: end, sequence: sequence, generation: generation)
+  }
+
   static func damaged(_ why: String) -> JournalContents {
     JournalContents(records: [], condition: .damaged(why), end: 0, sequence: 0, generation: 0)
   }
 }
 
-enum JournalFormat {
-  static let sector = 512
+package enum JournalFormat {
+  package static let sector = 512
   /// The file grows by this much, and is never shorter than one sector and this.
-  static let chunk = 1 << 20
+  package static let chunk = 1 << 20
   static let endMark: UInt8 = 0xa5
   private static let magic = Array("NOVJRNL1".utf8)
   private static let headBytes = 16
   private static let checksumAt = 495
   /// Payload bytes in a sector.
-  static let payload = checksumAt - headBytes
+  package static let payload = checksumAt - headBytes
   static let maximumGroupBytes = 64 << 20
 
   // MARK: Writing
 
   /// The header sector of a file of `owner` (the chain and the node's key, hashed).
-  static func header(owner: Digest, generation: UInt64) -> [UInt8] {
+  package static func header(owner: Digest, generation: UInt64) -> [UInt8] {
     var writer = WireWriter(capacity: sector)
     writer.write(raw: magic)
     writer.write(owner)
@@ -70,7 +75,7 @@ enum JournalFormat {
   }
 
   /// Checksums of one file are worthless in another.
-  static func identity(owner: Digest, generation: UInt64) -> Digest {
+  package static func identity(owner: Digest, generation: UInt64) -> Digest {
     var writer = WireWriter(capacity: 40)
     writer.write(owner)
     writer.write(generation)
@@ -78,7 +83,7 @@ enum JournalFormat {
   }
 
   /// The sectors of one group at `offset`.
-  static func group(_ records: [[UInt8]], sequence: UInt64, identity: Digest, offset: Int) -> [UInt8] {
+  package static func group(_ records: [[UInt8]], sequence: UInt64, identity: Digest, offset: Int) -> [UInt8] {
     var writer = WireWriter(capacity: records.reduce(4) { $0 + $1.count + 4 })
     writer.write(UInt32(truncatingIfNeeded: records.count))
     for record in records { writer.write(bytes: record) }
@@ -102,7 +107,7 @@ enum JournalFormat {
   }
 
   /// The records in lists that each fit one group; almost always one list.
-  static func groups(of records: [[UInt8]]) -> [[[UInt8]]] {
+  package static func groups(of records: [[UInt8]]) -> [[[UInt8]]] {
     guard !records.isEmpty else { return [] }
     var groups: [[[UInt8]]] = [[]]
     var bytes = 4

@@ -2,6 +2,7 @@
 
 import CommitteeKey
 import Consensus
+import DealtCoins
 import Primitives
 import Sodium
 import Testing

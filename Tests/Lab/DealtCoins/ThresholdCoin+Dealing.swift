@@ -1,5 +1,6 @@
 // Coins from a trusted dealer, for tests, simulations and benchmarks. A network gets its key from a ceremony instead.
 
+public import CommitteeKey
 public import Primitives
 import Sodium
 import Threshold

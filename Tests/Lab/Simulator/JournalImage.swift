@@ -2,6 +2,7 @@
 /// bytes that `Journal` writes, and `Journal.examine(image:)` reads them.
 
 public import Primitives
+public import Storage
 
 public struct JournalImage: Sendable {
   /// Unit in which a disk writes or loses what is not synced yet.
@@ -41,7 +42,7 @@ public struct JournalImage: Sendable {
 
   /// What `Journal.examine` finds in it, for whoever has kept `records`, which are all that was appended.
   public func contents(of records: [[UInt8]]) -> JournalContents {
-    JournalContents(records: records, condition: .clean, end: end, sequence: sequence, generation: generation)
+    .clean(records, end: end, sequence: sequence, generation: generation)
   }
 
   /// Bytes that `append` would write, for records that fit one group.

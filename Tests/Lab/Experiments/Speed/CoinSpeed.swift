@@ -3,6 +3,7 @@
 import Benchmarks
 import CommitteeKey
 import Consensus
+import DealtCoins
 import Platform
 import Primitives
 import Threshold

@@ -7,6 +7,7 @@ import Foundation
 import Glibc
 import Primitives
 import Replica
+import Simulator
 import Sodium
 import Storage
 import TestSupport

@@ -1,6 +1,7 @@
 import CommitteeKey
 import Consensus
 import Curve
+import DealtCoins
 import Primitives
 import Sodium
 import Testing
