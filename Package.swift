@@ -24,7 +24,8 @@ area("Base") {
   module("Sodium", uses: ["CBlake2", "CEdwards", "Primitives"])
   // Tables with rollback, and the Merkle state tree
   module("Ledger", uses: ["CPages", "Sodium", "Wire"])
-  tests("Primitives", "Wire", "Sodium", "Ledger")
+  tests("Primitives", "Wire", "Ledger")
+  tests("Sodium", uses: ["SodiumPoints"])
 }
 area("Crypto") {
   // Edwards25519 and ristretto255 arithmetic
@@ -35,7 +36,8 @@ area("Crypto") {
   module("Threshold", uses: ["Curve", "Wire"])
   // Aggregated Bulletproofs, and the statement that a private book proves
   module("ZeroKnowledge", uses: ["Curve", "Wire"])
-  tests("Curve", "Threshold", "Sealing", "RangeProofs")
+  tests("Curve", "RangeProofs")
+  tests("Threshold", "Sealing", uses: ["SodiumPoints"])
   tests("Channel", uses: ["ChannelFixtures"])
   tests("BookProofs", uses: ["BookProofsFixtures"])
 }
@@ -90,7 +92,7 @@ area("Ordering") {
   module("Gossip", uses: ["Sodium", "Wire"])
   // Measures load and network conditions, and chooses timer and batch settings from them
   module("Tuning", uses: ["Pricing"])
-  tests("Election", "Coin", uses: ["DealtCoins"])
+  tests("Election", "Coin", uses: ["DealtCoins", "SodiumPoints"])
   tests("CommitteeKey", "Tuning")
   tests("Consensus", uses: ["ConsensusFixtures"])
   tests("Gossip", uses: ["GossipFixtures"], code: .optimised)
@@ -252,6 +254,7 @@ testFolder("Unit/Lab") {
 }
 testFolder("Support") {
   module("TestSupport", .unoptimised)
+  module("SodiumPoints", uses: ["Sodium"], .unoptimised)
   module("AllocationCounter", as: .c)
   module("DiskRecorder", as: .c)
   module("CrashProbe", uses: ["DiskRecorder", "Storage"], as: .executable)

@@ -26,17 +26,6 @@ public enum HMACBlake2b {
     }
   }
 
-  /// HMAC-BLAKE2b-512: 64 bytes.
-  public static func authenticate(key: [UInt8], _ message: [UInt8]) -> [UInt8] {
-    var output = [UInt8](repeating: 0, count: tagBytes)
-    output.withUnsafeMutableBytes { output in
-      key.withUnsafeBytes { key in
-        message.withUnsafeBytes { message in authenticate(key: key, message, into: output) }
-      }
-    }
-    return output
-  }
-
   /// The key padded with zeros to a block; a longer key is hashed first.
   private static func fill(_ block: UnsafeMutableRawBufferPointer, with key: UnsafeRawBufferPointer) {
     if let base = block.baseAddress { sodium_memzero(base, block.count) }

@@ -106,16 +106,6 @@ public struct SecretScalars: Sendable {
     }
   }
 
-  /// The scalars at these public indices, which may repeat.
-  public func gathered(_ indices: [Int]) -> SecretScalars {
-    precondition(indices.allSatisfy { $0 >= 0 && $0 < count })
-    return SecretScalars(count: indices.count) { out in
-      withPointer { scalars in
-        for (place, index) in indices.enumerated() { (out + 32 * place).update(from: scalars + 32 * index, count: 32) }
-      }
-    }
-  }
-
   /// The low `width` bits of every scalar, least significant first, each as a scalar that is zero or one.
   public func bits(width: Int) -> SecretScalars {
     precondition((0...256).contains(width))

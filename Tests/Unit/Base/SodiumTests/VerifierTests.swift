@@ -2,6 +2,7 @@
 
 import Primitives
 import Sodium
+import SodiumPoints
 import Testing
 
 @Suite struct VerifierTests {

@@ -43,7 +43,6 @@ import Testing
 
   @Test func partsAreCutAndJoined() {
     let x = SecretScalars(public: b)
-    #expect(x.gathered([3, 0, 3]).revealed() == [b[3], b[0], b[3]])
     let joined = SecretScalars(joining: [x[4], x[2..<2], SecretScalars(zeros: 2), x[1..<3]])
     #expect(joined.revealed() == [b[4], .zero, .zero, b[1], b[2]])
   }

@@ -3,6 +3,7 @@
 import Curve
 import Primitives
 import Sodium
+import SodiumPoints
 import Testing
 import Threshold
 

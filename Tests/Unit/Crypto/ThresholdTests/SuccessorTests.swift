@@ -3,6 +3,7 @@
 
 import Primitives
 import Sodium
+import SodiumPoints
 import Testing
 import Threshold
 import Wire

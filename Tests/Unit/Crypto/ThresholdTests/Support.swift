@@ -4,6 +4,7 @@ import Curve
 import Foundation
 import Primitives
 import Sodium
+import SodiumPoints
 import TestSupport
 import Threshold
 

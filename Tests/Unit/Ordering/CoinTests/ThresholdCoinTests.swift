@@ -4,6 +4,7 @@ import Curve
 import DealtCoins
 import Primitives
 import Sodium
+import SodiumPoints
 import Testing
 import Threshold
 import Wire
