@@ -229,6 +229,8 @@ area("CLI") {
 testFolder("Lab") {
   // Threshold coins from a trusted dealer, which anybody can predict
   module("DealtCoins", uses: ["CommitteeKey"])
+  // The invariants of the engine that no node checks
+  module("Audits", uses: ["Clearing"])
   // A naive second clearing engine and a plaintext private book
   module("Reference", uses: ["Clearing"])
   // Virtual time, network and disks around many replicas

@@ -22,7 +22,7 @@
 // - It only reads `DefaultManagement`, to ask whether an account may part with cash.
 // - It changes `Trading` only to cancel a debtor's orders, and to postpone the ends of auctions after a reconciliation.
 //
-// Invariants (CustodyChecks.swift and Solvency.swift check them)
+// Invariants (CustodyChecks.swift and Tests/Lab/Audits check them)
 // - The house's withdrawals account holds exactly the sum of the open withdrawals (INV-17).
 // - A source's deposit number is credited once unless it is reversed, and a withdrawal is closed once (INV-25).
 // - Every block records what the house owes and what it holds (INV-20).

@@ -27,7 +27,7 @@ struct Module {
   }
 
   /// The cores are pure and deterministic: the first five areas, and the parts of the lab that restate or drive them.
-  var isCore: Bool { Self.areas.prefix(5).contains(area) || ["Reference", "BlockSimulator"].contains(name) }
+  var isCore: Bool { Self.areas.prefix(5).contains(area) || ["Audits", "Reference", "BlockSimulator"].contains(name) }
 
   static func named(_ name: String) -> Module? { all.first { $0.name == name } }
 

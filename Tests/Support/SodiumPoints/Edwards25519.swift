@@ -28,7 +28,8 @@ public enum Edwards25519 {
   }
 
   /// The 32 bytes that a function of libsodium writes, and the status that it returns.
-  private static func written(by call: (UnsafeMutablePointer<UInt8>) -> Int32) -> (point: PointEncoding, status: Int32) {
+  private static func written(by call: (UnsafeMutablePointer<UInt8>) -> Int32) -> (point: PointEncoding, status: Int32)
+  {
     precondition(sodium_init() >= 0)
     var raw: (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)
     let status = withUnsafeMutablePointer(to: &raw) { $0.withMemoryRebound(to: UInt8.self, capacity: 32, call) }

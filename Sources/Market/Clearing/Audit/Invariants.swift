@@ -1,27 +1,10 @@
 // What must hold after every block (section 3.5 of the clearing rules). Each part checks its own tables, in other ways
-// than it uses to keep them. These checks walk everything, and are for tests and audits.
+// than it uses to keep them. Tests/Lab/Audits has the checks that need only what the engine shows.
 
 import Primitives
 
 extension ClearingHouse {
-  /// Every broken invariant of the state; none in a state that this engine made. Mutating because it may bring the risk
-  /// arrays up to date.
-  public mutating func checkInvariants() -> [Violation] {
-    let tradingHeight = market.tradingHeight
-    var found = checkSums()
-    found += trading.checkOrders(at: tradingHeight, in: market)
-    found += trading.checkBooks(in: market)
-    found += market.portfolios.faults().map(Violation.init)
-    found += defaults.checkDebtors(trading: trading, in: &market)
-    found += trading.checkTriggers(at: tradingHeight, in: market)
-    found += market.checkBonds()
-    found += market.checkOwners()
-    found += custody.checkSolvency(in: market)
-    found += custody.checkCustody(in: market)
-    return found
-  }
-
-  /// Those of them that are sums over accounts and positions (INV-1 to 3, 5, 15 to 17 and 26): cheap enough for every node to look at
+  /// The invariants that are sums over accounts and positions (INV-1 to 3, 5, 15 to 17 and 26): cheap enough for every node to look at
   /// now and then.
   public func checkSums() -> [Violation] {
     var found = market.checkMoney()
@@ -30,6 +13,12 @@ extension ClearingHouse {
     found += defaults.checkFunds(in: market)
     found += market.checkSeals()
     return found
+  }
+
+  /// The invariants of margin (INV-4, 9, 12 and 22). Mutating because it may bring the risk arrays up to date.
+  package mutating func checkMargins() -> [Violation] {
+    let ofCaches = market.portfolios.faults().map(Violation.init)
+    return ofCaches + defaults.checkDebtors(trading: trading, in: &market)
   }
 
   /// Broken invariants of what happened. Right after the block, while the combos that it names exist. `reducing`: orders that

@@ -188,7 +188,7 @@ extension InstrumentState {
   var takesOrders: Bool { self == .open || self == .auction || self == .postOnly || self == .reduceOnly }
 
   /// Whether bids and offers may cross, which they can only while nothing trades.
-  var mayCross: Bool { self == .auction || self == .halted || self == .cancelOnly || self == .pending }
+  package var mayCross: Bool { self == .auction || self == .halted || self == .cancelOnly || self == .pending }
 
   /// Whether an order of this kind may be placed in this state, whatever its risk.
   func takes(_ order: PlaceOrder) -> Bool {
