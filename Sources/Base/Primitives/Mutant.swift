@@ -137,7 +137,6 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   case identityKeyKeepsVote, identityKeyReplacesOperator
   // Beyond the bounds of the checkers' excuses.
-  case liquidationSpreadsToPools
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
   case doubtEntersSettlement, futureCandidateAccepted, callBackdated
 

@@ -59,7 +59,7 @@ extension DefaultManagement {
     guard market.era.checksSolvency else { return EarlierRules.checkMargin(account, defaults: &self, in: &market) }
     let key = market.portfolios[account].key
     let isCalled = market.portfolios.record(account).marginCall
-    let isWatched = watches(key, in: market) || Mutant.has(.liquidationSpreadsToPools)
+    let isWatched = watches(key, in: market)
 
     // The bounded margins are upper bounds (MARGIN-2), and neither the maintenance margin nor the stop level exceeds the
     // initial margin. So an account that covers them needs no closer look.

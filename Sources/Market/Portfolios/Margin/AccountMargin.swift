@@ -38,7 +38,6 @@ extension Portfolios {
       outageAddOn += part.outageAddOn
       raise += part.raise
     }
-    if Mutant.has(.addOnInMaintenance) { maintenance += outageAddOn }
     let initialWithoutRaise = Int64(clamping: initial - raise)
     let result = Requirement(
       equity: Int64(clamping: equity), initial: Int64(clamping: initial), maintenance: Int64(clamping: maintenance),

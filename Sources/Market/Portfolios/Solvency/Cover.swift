@@ -182,6 +182,7 @@ extension Portfolios {
     let cover = cover(account, precision)
     let hasFullCollateral = cover.collateral != nil && cover.uncovered == 0
     state.maintenance = hasFullCollateral ? 0 : cover.maintenance
+    if Mutant.has(.addOnInMaintenance) { state.maintenance += state.outageAddOn }
     state.stop = hasFullCollateral ? 0 : cover.stop
     return state
   }
