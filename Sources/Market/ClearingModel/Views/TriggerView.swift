@@ -17,20 +17,6 @@ public struct TriggerView: Hashable, Sendable {
   /// REDUCE-2: whether it is a market stop, and the real time at which that has fired.
   public var isMarket: Bool = false
   public var fired: Timestamp?
-
-  package init(
-    id: OrderID, account: AccountID, order: PlaceOrder, source: TriggerSource, condition: TriggerCondition,
-    level: Price, partner: OrderID? = nil, parent: OrderID? = nil
-  ) {
-    self.id = id
-    self.account = account
-    self.order = order
-    self.source = source
-    self.condition = condition
-    self.level = level
-    self.partner = partner
-    self.parent = parent
-  }
 }
 
 extension TriggerView {

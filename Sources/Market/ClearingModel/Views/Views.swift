@@ -38,29 +38,6 @@ public struct OrderView: Hashable, Sendable {
   public var goodTill: Int64
   public var reduceOnly: Bool
   public var postOnly: Bool
-
-  package init(
-    id: OrderID, account: AccountID, instrument: InstrumentID, side: Side, price: Price, quantity: Quantity,
-    filled: Quantity, remaining: Quantity, shown: Quantity? = nil, volatility: Int64? = nil, clientID: UInt64? = nil,
-    label: UInt32, timeInForce: TimeInForce, goodTill: Int64, reduceOnly: Bool, postOnly: Bool
-  ) {
-    self.id = id
-    self.account = account
-    self.instrument = instrument
-    self.side = side
-    self.price = price
-    self.quantity = quantity
-    self.filled = filled
-    self.remaining = remaining
-    self.shown = shown
-    self.volatility = volatility
-    self.clientID = clientID
-    self.label = label
-    self.timeInForce = timeInForce
-    self.goodTill = goodTill
-    self.reduceOnly = reduceOnly
-    self.postOnly = postOnly
-  }
 }
 
 extension OrderView {
@@ -248,32 +225,6 @@ public struct InstrumentView: Hashable, Sendable {
   public var settlementPrice: Price?
   /// Of an instrument in an auction.
   public var auction: AuctionView?
-
-  package init(
-    id: InstrumentID, name: String, kind: InstrumentKind, underlying: String, strike: Price, expiry: Timestamp,
-    state: InstrumentState, tick: Price, lot: Quantity, markPrice: Price? = nil, index: Price? = nil,
-    openInterest: Quantity, volume: Quantity, lastPrice: Price? = nil, bestBid: Price? = nil, bestAsk: Price? = nil,
-    settlementPrice: Price? = nil, auction: AuctionView? = nil
-  ) {
-    self.id = id
-    self.name = name
-    self.kind = kind
-    self.underlying = underlying
-    self.strike = strike
-    self.expiry = expiry
-    self.state = state
-    self.tick = tick
-    self.lot = lot
-    self.markPrice = markPrice
-    self.index = index
-    self.openInterest = openInterest
-    self.volume = volume
-    self.lastPrice = lastPrice
-    self.bestBid = bestBid
-    self.bestAsk = bestAsk
-    self.settlementPrice = settlementPrice
-    self.auction = auction
-  }
 }
 
 extension InstrumentView {
