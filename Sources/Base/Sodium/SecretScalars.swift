@@ -118,18 +118,6 @@ public struct SecretScalars: Sendable {
     }
   }
 
-  /// Whether all the scalars are below 2^bits. It reveals nothing else.
-  public func fit(bits: Int) -> Bool {
-    precondition((0...256).contains(bits))
-    var excess: UInt8 = 0
-    withPointer { scalars in
-      for index in 0..<count {
-        for byte in bits / 8..<32 { excess |= scalars[32 * index + byte] >> max(0, bits - 8 * byte) }
-      }
-    }
-    return excess == 0
-  }
-
   /// The scalars as public ones: for those that are masked, or that are meant to be published.
   public func revealed() -> [Scalar25519] {
     withPointer { scalars in

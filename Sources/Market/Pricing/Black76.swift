@@ -22,16 +22,8 @@ public enum Black76 {
       volatility: VolatilityState(total: totalVolatility))
   }
 
-  /// The same with logarithms (`FixedMath.lnQ56` of forward and strike) that the caller keeps.
-  public static func price(
-    _ kind: OptionKind, forward: Price, strike: Price, lnForward: Int64, lnStrike: Int64, totalVolatility: Int64
-  ) -> Price {
-    price(
-      kind, forward: forward, strike: strike, lnForward: lnForward, lnStrike: lnStrike,
-      volatility: VolatilityState(total: totalVolatility))
-  }
-
-  /// The same with the division by the volatility done before: for scenario grids.
+  /// The same for scenario grids, whose caller keeps the logarithms (`FixedMath.lnQ56`) of forward and strike, and has
+  /// divided by the volatility before.
   public static func price(
     _ kind: OptionKind, forward: Price, strike: Price, lnForward: Int64, lnStrike: Int64, volatility: VolatilityState
   ) -> Price {

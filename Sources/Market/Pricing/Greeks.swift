@@ -30,16 +30,6 @@ extension Black76 {
       totalVolatility: totalVolatility, nanoseconds: nanoseconds)
   }
 
-  /// The same from a volatility in 1e-9 and seconds.
-  public static func greeks(
-    _ kind: OptionKind, forward: Price, strike: Price, volatility: Int64, seconds: Int64
-  ) -> Greeks {
-    let nanoseconds = seconds.multiplied(by: 1_000_000_000) ?? (seconds < 0 ? 0 : .max)
-    return greeks(
-      kind, forward: forward, strike: strike,
-      totalVolatility: totalVolatility(volatility: volatility, nanoseconds: nanoseconds), nanoseconds: nanoseconds)
-  }
-
   /// The same with logarithms that the caller keeps.
   public static func greeks(
     _ kind: OptionKind, forward: Price, strike: Price, lnForward: Int64, lnStrike: Int64, totalVolatility: Int64,

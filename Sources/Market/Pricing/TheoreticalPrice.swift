@@ -59,14 +59,6 @@ public struct TheoreticalPrice: Hashable, Sendable {
       thetaPerDay: min(0, tomorrow.subtracting(price) ?? 0))
   }
 
-  /// The same from whole seconds.
-  public static func evaluate(
-    _ kind: OptionKind, forward: Price, strike: Price, seconds: Int64, volatility: Int64
-  ) -> TheoreticalPrice {
-    let nanoseconds = seconds.multiplied(by: 1_000_000_000) ?? (seconds < 0 ? 0 : .max)
-    return evaluate(kind, forward: forward, strike: strike, nanoseconds: nanoseconds, volatility: volatility)
-  }
-
   private static func decimalDelta(_ kind: OptionKind, _ d1: Int64) -> Int64 {
     let probability = FixedMath.cdfQ67(d1) - (kind == .call ? 0 : Int128(1) << 67)
     return Int64(clamping: (probability * 1_000_000_000_000 + (1 << 66)) >> 67)

@@ -97,7 +97,6 @@ public enum Fault: Error, Sendable, Hashable {
   case badRelay(String)
   case malformed(String)
   case equivocation
-  case contradictoryVotes
   case unexpected(String)
   /// Two final blocks on different branches: more than f validators are Byzantine. This node stops voting.
   case conflictingFinality

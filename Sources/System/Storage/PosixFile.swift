@@ -152,16 +152,11 @@ final class PosixFile: Sendable {
 
   /// Makes the names in a directory durable.
   static func synchroniseDirectory(of path: String) throws(StoreError) {
-    let directory = directory(of: path)
+    let directory = FilePaths.directory(of: path)
     let descriptor = Glibc.open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard descriptor >= 0 else { throw failure("open", directory) }
     defer { close(descriptor) }
     guard fsync(descriptor) == 0 else { throw failure("sync", directory) }
-  }
-
-  static func directory(of path: String) -> String {
-    guard let slash = path.lastIndex(of: "/") else { return "." }
-    return slash == path.startIndex ? "/" : String(path[..<slash])
   }
 
   /// Makes a directory that only its owner may enter (0700), durably; an existing one is kept as it is.

@@ -34,11 +34,6 @@ public enum TypedDecimal {
     return try number.scaled(by: Decimal.quantityScale)
   }
 
-  /// A count. It has no decimals, so a comma can only group thousands.
-  public static func wholeNumber(_ text: some StringProtocol) throws(TypedValueError) -> Int64 {
-    try parse(text, scale: 0, mark: .point)
-  }
-
   /// A whole number of `unit` nanoseconds: a count of them, or a duration such as `1.5s`.
   public static func duration(_ text: String, in unit: Int64) throws(TypedValueError) -> Int64 {
     if let count: Int64 = try? parse(text, scale: 0) { return count }

@@ -18,13 +18,6 @@ import Testing
     #expect(bits.isEqual(to: SecretScalars([1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1])))
   }
 
-  @Test(arguments: [0, 1, 7, 8, 9, 32, 64, 126])
-  func fittingEndsAtThePowerOfTwo(bits: Int) {
-    #expect(SecretScalars([0, 1 << bits - 1]).fit(bits: bits))
-    #expect(!SecretScalars([0, 1 << bits, 0]).fit(bits: bits))
-    #expect(!SecretScalars([-1]).fit(bits: bits))
-  }
-
   @Test func arithmeticMatchesThePublicOne() {
     let (x, y) = (SecretScalars(public: a), SecretScalars(public: b))
     let (p, q) = (ScalarVector(a), ScalarVector(b))

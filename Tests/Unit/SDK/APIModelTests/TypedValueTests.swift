@@ -45,7 +45,6 @@ private func refusal<Value>(_ read: () throws -> Value) -> TypedValueError? {
     #expect(
       try ["2.500", "2.50", "2,50", "1,000,000", "7"].map { try TypedNumber($0).evidence }
         == [.unknown, .point, .comma, .point, .unknown])
-    #expect(try TypedDecimal.wholeNumber("2,500") == 2_500)
   }
 
   @Test func roundsOnlyOnRequest() throws {
