@@ -1,5 +1,4 @@
 public import Primitives
-import Wire
 
 /// All records of one kind, in memory: the only way in which the engine reads and writes replicated state.
 ///

@@ -3,7 +3,6 @@
 // There are about a hundred tables, and the compiler would make a copy of each of these functions for every one of them, in
 // every module that visits them. `optimize.no.crossmodule` keeps a body in this module, so that all tables share it.
 
-import Primitives
 public import Wire
 
 extension Table {

@@ -2,7 +2,6 @@
 // element. The right operand is a secret vector or a public one of the same count, or one public scalar for every element.
 
 import CSodium
-import Primitives
 
 extension SecretScalars {
   public static func + (a: Self, b: Self) -> Self { a.combined(with: b, by: crypto_core_ed25519_scalar_add) }

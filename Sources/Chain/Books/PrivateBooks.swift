@@ -6,8 +6,6 @@ public import Clearing
 public import Interchain
 public import Ledger
 public import Primitives
-import Sodium
-import Wire
 public import ZeroKnowledge
 
 public struct PrivateBooks: StateTables {

@@ -3,7 +3,6 @@
 public import ClearingModel
 public import Consensus
 public import Governance
-import Ledger
 public import Primitives
 import Sodium
 public import Threshold

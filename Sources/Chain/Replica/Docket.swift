@@ -1,6 +1,5 @@
 // The queue of evidence that this node is to report (J8).
 
-import Clearing
 import Governance
 import Primitives
 

@@ -1,11 +1,9 @@
 // A node that was away fetches final blocks from its peers by height, checks that one certificate proves them all, and
 // executes them. Whatever a peer sends, only a chain that ends in a valid certificate is taken.
 
-import Clearing
 import Consensus
 import Execution
 import Gossip
-import Ledger
 public import Primitives
 import StateSync
 import Threshold

@@ -6,7 +6,6 @@ import Execution
 import Gossip
 import Ledger
 public import Primitives
-import Sodium
 public import Threshold
 import Wire
 

@@ -1,9 +1,6 @@
 // What a node does for others who begin with a state: rule CKPT-2.
 
-import Clearing
-import Consensus
 import Execution
-import Ledger
 import Primitives
 import StateSync
 import Threshold

@@ -1,11 +1,9 @@
 // Connects `CommitteeKeyring` to the replica's lane, consensus and effects.
 
-import Clearing
 public import CommitteeKey
 import Consensus
 import Execution
 import Gossip
-import Governance
 import Primitives
 import Sodium
 import Threshold

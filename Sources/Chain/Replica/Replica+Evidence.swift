@@ -10,7 +10,6 @@ import Gossip
 import Governance
 import Primitives
 import Sodium
-import Wire
 
 extension Replica {
   /// J8: never of this node itself.

@@ -5,12 +5,9 @@ public import Clearing
 public import Consensus
 import Execution
 import Gossip
-import Governance
 public import Ledger
 public import Primitives
 import StateSync
-import Threshold
-import Wire
 
 extension Replica {
   /// View of the last block that is final and executed here.

@@ -2,14 +2,10 @@
 // their certificates prove (OBS-2) and executes itself; who feeds nothing, or what is not proven, is left for the next
 // (OBS-4).
 
-import Clearing
 import Consensus
 import Execution
 import Gossip
-import Ledger
 import Primitives
-import Threshold
-import Wire
 
 extension Replica {
   /// The highest height known here to be final.

@@ -7,9 +7,7 @@ import Execution
 import Gossip
 public import Governance
 public import Primitives
-import Sodium
 import Threshold
-import Wire
 
 extension Replica {
 

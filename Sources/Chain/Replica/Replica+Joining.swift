@@ -5,7 +5,6 @@ import Execution
 import Gossip
 import Primitives
 import StateSync
-import Wire
 
 extension Replica {
   /// Whether this node is catching up from peers that its own committee does not name.

@@ -6,7 +6,6 @@ import Gossip
 import Primitives
 import StateSync
 import Threshold
-import Wire
 
 extension Replica {
   mutating func receive(

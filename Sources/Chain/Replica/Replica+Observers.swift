@@ -7,7 +7,6 @@ import Execution
 import Gossip
 import Ledger
 public import Primitives
-import Sodium
 import StateSync
 import Threshold
 import Wire

@@ -1,7 +1,6 @@
 // Carries out what consensus and lanes ask for.
 
 import Consensus
-import Execution
 import Gossip
 import Primitives
 import Tuning

@@ -6,7 +6,6 @@ import Clearing
 import Execution
 import Gossip
 import Primitives
-import Sodium
 import Threshold
 
 extension Replica {

@@ -15,13 +15,8 @@ import Clearing
 import Consensus
 import Execution
 import Gossip
-import Governance
-import Ledger
 import Primitives
-import Sodium
 import StateSync
-import Threshold
-import Wire
 
 extension Replica {
   var laneChain: Digest { Committee.laneChain(chain, committee.epoch) }

@@ -2,10 +2,8 @@
 // before it is in its ledger, and another program goes on from there.
 
 import Clearing
-import Consensus
 import Execution
 public import Governance
-import Ledger
 public import Primitives
 
 extension Upgrade {

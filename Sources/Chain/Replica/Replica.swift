@@ -15,12 +15,10 @@ public import Clearing
 public import Consensus
 public import Execution
 import Gossip
-import Governance
 public import Ledger
 public import Primitives
 public import Sodium
 import StateSync
-import Threshold
 public import Tuning
 
 /// Routes inputs and effects between parts that each own their state. The extensions hold the rules that span several parts.

@@ -5,7 +5,6 @@
 import Clearing
 import Execution
 import Ledger
-import Primitives
 
 /// In the units of `BlockResult.work`, of which an event or an action has 32.
 enum SegmentWork {

@@ -4,12 +4,10 @@ import Clearing
 import Consensus
 public import Execution
 import Gossip
-import Governance
 import Ledger
 import Primitives
 import Shards
 public import Sodium
-import Wire
 
 /// Checks what decides a block's outcome, and nothing that an honest committee could get wrong.
 public struct ShardExecutor: Sendable {

@@ -5,7 +5,6 @@
 // CKPT-2  Nodes make one at a height that is the same for all, so that many can serve its chunks; the two newest are
 //         kept.
 
-import Clearing
 public import Consensus
 import Execution
 import Governance

@@ -1,7 +1,6 @@
 // Checks of the stored state against this part's invariants. They report violations and never trap, since a state may be damaged.
 
 import Ledger
-import Primitives
 public import Trading
 
 extension DefaultManagement {

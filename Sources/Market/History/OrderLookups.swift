@@ -1,6 +1,5 @@
 // The records that find an order by its ID or client ID, and how far they have been made for a file that lacked them (HISTORY-6).
 
-import ClearingModel
 import Ledger
 import Wire
 

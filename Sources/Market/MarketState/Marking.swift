@@ -1,7 +1,5 @@
 // Marking to market: gives `Marks` the oracle's prices and the rulebook's margin rates.
 
-import Governance
-import Ledger
 import Oracle
 import Outage
 public import Primitives

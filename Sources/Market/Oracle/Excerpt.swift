@@ -2,7 +2,6 @@
 // They bypass the validators, so they must never be applied to the replicated state.
 
 public import ClearingModel
-import Governance
 import Ledger
 import Outage
 import Pricing

@@ -37,7 +37,6 @@
 public import ClearingModel
 public import Ledger
 public import Outage
-import Primitives
 
 public struct Oracle: StateTables {
   public struct Tables: StateTables {

@@ -1,7 +1,6 @@
 // What the other parts and the API ask about the latest rounds: their age and doubt, and what marks are computed from.
 
 public import ClearingModel
-import Governance
 import Ledger
 public import Portfolios
 public import Primitives

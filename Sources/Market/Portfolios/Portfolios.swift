@@ -130,7 +130,6 @@
 
 @_exported public import ClearingModel
 import Ledger
-import Primitives
 
 public struct Portfolios: Sendable {
   /// A note that an account was opened, or that its positions or orders changed.

@@ -91,7 +91,6 @@
 
 public import Ledger
 public import MarketState
-import Primitives
 
 public struct Trading: StateTables {
   public struct Tables: StateTables {

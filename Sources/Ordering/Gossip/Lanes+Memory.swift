@@ -7,7 +7,6 @@
 // nobody gives the batch itself for `lostAfter`.
 
 import Primitives
-import Sodium
 
 /// Whether the owner remembers its lane.
 enum LaneMemory: Sendable {

@@ -2,7 +2,6 @@
 
 public import Ledger
 public import Primitives
-import Wire
 
 extension LMDBStore {
   /// Writes a compact, consistent copy into a directory, from which a store can be opened. The copy appears whole or not at

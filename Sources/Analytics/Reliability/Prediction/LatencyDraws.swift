@@ -1,6 +1,5 @@
 // Draws the latencies of orders offered at random instants (PREDICT-5 of docs/spec/operations/reliability.md).
 
-import Consensus
 import Primitives
 
 /// Runs the network's own traffic through `ViewModel`, and offers each probe to a copy. Probes therefore do not disturb one

@@ -5,7 +5,6 @@
 
 import Clearing
 import Primitives
-import ZeroKnowledge
 
 extension BookRecord {
   /// At the end of each block. `prices` are those of the term, if it has any.

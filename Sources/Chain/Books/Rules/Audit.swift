@@ -1,8 +1,6 @@
 // What must hold between the records of a book. A node checks the open ones before it votes for a state.
 
-import Ledger
 import Primitives
-import ZeroKnowledge
 
 extension PrivateBooks {
   /// The first contradiction among the records of the open books; nil if there is none.

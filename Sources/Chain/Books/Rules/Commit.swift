@@ -2,7 +2,6 @@
 
 import Clearing
 import Interchain
-import Ledger
 import Primitives
 import Sodium
 import ZeroKnowledge

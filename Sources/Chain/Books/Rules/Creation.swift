@@ -1,9 +1,7 @@
 // ZK-1: the listing authority creates a book for a member.
 
 import Clearing
-import Ledger
 import Primitives
-import ZeroKnowledge
 
 extension PrivateBooks {
   func create(_ book: BookRecord, by sender: PortSender, house: inout HousePort) throws(Rejection) {

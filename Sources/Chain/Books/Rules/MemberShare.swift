@@ -2,7 +2,6 @@
 
 public import Clearing
 public import Primitives
-import ZeroKnowledge
 
 /// The pool less the seats' totals, their net deposits and unpaid exits. Everything in it is public.
 public struct MemberShare: Hashable, Sendable {

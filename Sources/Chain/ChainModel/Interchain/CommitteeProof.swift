@@ -2,7 +2,6 @@
 
 public import Consensus
 public import Primitives
-import Sodium
 public import Threshold
 public import Wire
 

@@ -4,7 +4,6 @@ import Clearing
 public import Ledger
 import Primitives
 public import Sodium
-import Wire
 
 extension LedgerState {
   /// Writes the block that stands for `genesis` into an empty store: the exported state with the new committee in it.

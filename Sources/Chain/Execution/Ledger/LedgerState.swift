@@ -6,7 +6,6 @@ import Governance
 public import Ledger
 public import Primitives
 public import Sodium
-import Threshold
 import Wire
 
 /// A ledger's last block with the state that its records describe.

@@ -7,7 +7,6 @@
 public import Clearing
 import CommitteeKey
 import Consensus
-import Gossip
 public import Ledger
 import Primitives
 import SealQueue

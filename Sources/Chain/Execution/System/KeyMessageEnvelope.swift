@@ -1,7 +1,6 @@
 // How a key generation message is told apart from a transaction.
 
 import Gossip
-import Primitives
 public import Threshold
 import Wire
 

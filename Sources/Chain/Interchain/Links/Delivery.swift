@@ -2,7 +2,6 @@
 
 import Clearing
 import Governance
-import Ledger
 import Primitives
 import Wire
 

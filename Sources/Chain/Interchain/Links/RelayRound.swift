@@ -1,7 +1,6 @@
 // What a relayer does next for one direction of one link. It does no input or output, and keeps nothing between rounds.
 
 public import Clearing
-import Ledger
 public import Primitives
 import Threshold
 

@@ -1,6 +1,5 @@
 // One block on its way from a proposal to the ledger.
 
-import Clearing
 public import Consensus
 public import Execution
 import Gossip

@@ -1,6 +1,5 @@
 // The blocks that a stopped validator's journal holds above its ledger (RESUME-11 of docs/spec/protocol/validators.md).
 
-import Clearing
 import Consensus
 public import Execution
 import Gossip

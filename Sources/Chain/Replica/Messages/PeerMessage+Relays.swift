@@ -1,7 +1,6 @@
 // OBS-9: what a validator says itself, without what it passes on of others.
 
 import Consensus
-import Execution
 import Gossip
 import Primitives
 

@@ -3,7 +3,6 @@
 
 import Execution
 import Primitives
-import Wire
 
 struct Follower {
   /// How far the node is when it decides what to ask for.

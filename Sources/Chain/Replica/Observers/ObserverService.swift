@@ -5,7 +5,6 @@ import Consensus
 import Execution
 import Gossip
 import Primitives
-import Sodium
 import StateSync
 import Threshold
 import Wire

@@ -1,6 +1,5 @@
 // What a node keeps about each member of the current committee.
 
-import Clearing
 import Consensus
 import Execution
 import Governance

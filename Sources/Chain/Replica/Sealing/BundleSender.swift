@@ -4,7 +4,6 @@ import CommitteeKey
 import Execution
 import Primitives
 import SealQueue
-import Sodium
 import Threshold
 import Wire
 

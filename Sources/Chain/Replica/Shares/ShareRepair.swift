@@ -3,7 +3,6 @@
 
 import Consensus
 import Primitives
-import Sodium
 import Threshold
 
 struct ShareRepair {

@@ -3,7 +3,6 @@
 
 import Gossip
 import Primitives
-import Sodium
 import Threshold
 
 /// Runs a second `ShareRepair` among the successors, and translates between their numbers and those of this node's peers.

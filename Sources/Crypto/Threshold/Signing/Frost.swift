@@ -3,7 +3,6 @@
 
 import Primitives
 public import Sodium
-import Wire
 
 /// A participant: its place in the committee plus one, never zero (RFC 9591, section 4).
 public typealias Participant = UInt16

@@ -1,7 +1,6 @@
 // ZK-6 evaluated in the clear, by somebody who has all the openings.
 
 import Primitives
-import Sodium
 
 /// Why a statement cannot be proven.
 public enum ProverError: Error, Hashable, Sendable, CustomStringConvertible {

@@ -1,6 +1,5 @@
 // What only a client and its member know about a seat (ZK-3).
 
-import Primitives
 public import Sodium
 public import Wire
 

@@ -1,6 +1,5 @@
 // Wire forms of the integer and scalar lists that statements are made of.
 
-import Primitives
 import Sodium
 import Wire
 

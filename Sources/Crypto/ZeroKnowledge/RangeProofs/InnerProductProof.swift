@@ -2,7 +2,6 @@
 // and that the proof could reveal whole, so it runs on the fast arithmetic for public data.
 
 import Curve
-import Primitives
 import Sodium
 
 struct InnerProductProof: Equatable, Sendable {

@@ -1,6 +1,5 @@
 // Phase 6 of a block: new price rounds, and what the other parts do about them.
 
-import Governance
 import Ledger
 import Primitives
 

@@ -1,6 +1,5 @@
 // Phase 1 of a block: a locked batch of sealed orders is executed or abandoned (SEAL-9, SEAL-10).
 
-import Ledger
 import Primitives
 import SealQueue
 

@@ -6,8 +6,6 @@
 // so they have phases and audits of their own. Versions 3, 4 and 5 each brought risk rules that begin with a record, which
 // `Upgrades.swift` writes.
 
-import Primitives
-
 enum EarlierRules {
   /// Phase 4. Versions 1 to 3 take their turns of liquidation here. Later versions only wind up what those have left behind.
   static func actOnDefaults(in house: inout ClearingHouse) {

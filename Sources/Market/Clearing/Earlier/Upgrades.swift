@@ -2,8 +2,6 @@
 //
 // A network that was founded with those rules has them from its genesis, and only writes their records in block 1 (VER-7).
 
-import Governance
-import Ledger
 import Primitives
 
 extension EarlierRules {

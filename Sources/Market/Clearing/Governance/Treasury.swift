@@ -4,7 +4,6 @@
 // meets *Cover 2*: it could pay for the default of the two largest owners in a stress scenario (LIQ-12).
 
 import Governance
-import Ledger
 import Primitives
 
 extension MarketChange {

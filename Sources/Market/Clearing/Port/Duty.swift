@@ -1,6 +1,5 @@
 // DUTY-1: payments that somebody must make by a deadline, and that therefore cannot wait for prices.
 
-import Ledger
 public import Primitives
 
 public enum Duty: Hashable, Sendable {

@@ -1,7 +1,6 @@
 // The only way in which swaps, links, shards and private books read or change the clearing house: the block, accounts and cash.
 
 import Governance
-import Ledger
 public import Primitives
 
 /// The port owns the house for one `PortStep`, and gives it back afterwards. It cannot be copied, so the compiler ensures that

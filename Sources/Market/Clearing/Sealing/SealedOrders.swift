@@ -4,7 +4,6 @@
 // the envelope is opened or expires, and the sender gets it back if the network is at fault (SEAL-5 to SEAL-11).
 
 import Governance
-import Ledger
 import Primitives
 import SealQueue
 

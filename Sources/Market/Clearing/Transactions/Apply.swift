@@ -1,7 +1,5 @@
 // A transaction, from its admission to its last action.
 
-import Governance
-import Ledger
 import Primitives
 import SealQueue
 

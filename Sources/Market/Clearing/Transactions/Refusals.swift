@@ -1,7 +1,5 @@
 // How a refusal is written into the receipt of the open transaction.
 
-import Primitives
-
 extension MarketState {
   /// Reports one refused action. A refused order also gets a line among the receipt's orders.
   mutating func refuse(_ action: Action, at place: UInt16, _ rejection: Rejection, account: AccountIndex) {

@@ -4,7 +4,6 @@
 // own savepoint, which this one contains.
 
 import Ledger
-import Primitives
 
 struct Savepoint {
   fileprivate let trading: Trading.Savepoint

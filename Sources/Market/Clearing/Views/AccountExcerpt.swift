@@ -3,7 +3,6 @@
 // Hypothetical questions are answered by changing such a copy and asking the engine itself, so that no rule exists twice. The cost
 // of making one follows the account's holdings, and not the size of the market.
 
-import Governance
 import Ledger
 import MarketState
 import Oracle

@@ -1,6 +1,5 @@
 // An account at its present marks, copied out so that its P&L and Greeks can be computed on another thread.
 
-import Ledger
 public import MarketState
 public import Primitives
 

@@ -1,7 +1,6 @@
 // Warns an account of the maintenance margin that it will need once the running notices of new margins have ended: those of the
 // floor (MARGIN-5), the stop level (STOP-9), the shapes of smiles (MARGIN-9) and risk parameters (GOV-2).
 
-import Governance
 import MarketState
 public import Primitives
 

@@ -1,7 +1,6 @@
 // What new market parameters would mean for the accounts, at present prices and positions.
 
 public import Governance
-import Ledger
 public import Primitives
 
 /// A copy of the house under terms that are not in force yet. It can be read on any thread.

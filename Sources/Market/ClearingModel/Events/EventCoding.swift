@@ -1,7 +1,6 @@
 // Canonical bytes of events.
 
 import Governance
-import Primitives
 import SealQueue
 public import Wire
 

@@ -6,7 +6,6 @@
 // problem of S. De Marco and C. Martini, "Quasi-explicit calibration of Gatheral's SVI model" (2009).
 
 package import Pricing
-import Primitives
 
 package enum SliceFit {
   /// What a miss counts at each pillar: the five in the middle are quoted by options that trade, the outer ones are not.

@@ -1,7 +1,6 @@
 // The two steps of a block that today's rules do not have. On a chain that began with version 4 or later, both do nothing.
 
 import Ledger
-import Primitives
 public import Trading
 
 extension DefaultManagement {

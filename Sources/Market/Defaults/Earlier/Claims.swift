@@ -1,7 +1,6 @@
 // Claims: what the house owes to accounts whose gains it cut before version 4 (LIQ-11).
 
 import Ledger
-import Primitives
 
 extension DefaultManagement {
   /// Pays a block's quota of claims from the insurance fund, oldest first. The fund keeps nothing while a claim is open.

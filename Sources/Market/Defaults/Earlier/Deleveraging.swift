@@ -1,7 +1,6 @@
 // The tear-up of version 3: whom it closes (DEFAULT-5), and who pays what the funds cannot (DEFAULT-6). Nothing here depends on an
 // entry price, because a holder can reset that.
 
-import Ledger
 import Primitives
 import Trading
 

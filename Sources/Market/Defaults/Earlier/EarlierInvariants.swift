@@ -1,7 +1,6 @@
 // Checks of the stored state against the invariants that only versions 1 to 3 have, and of what those versions leave behind.
 
 import Ledger
-import Primitives
 
 extension EarlierRules {
   /// Before version 4, a liquidation has ended after so many turns. That is far more than all its stages take.

@@ -4,7 +4,6 @@
 // *riskless* if every option belongs to such a pair, and the pairs and the future add up to nothing. A conversion is one pair
 // against the future, and a box is one pair against another.
 
-import Ledger
 import Primitives
 
 struct ExpiryPositions {

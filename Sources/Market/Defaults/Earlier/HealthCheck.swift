@@ -1,7 +1,6 @@
 // Who may be a party to a transfer of positions before version 4 (P3, LINK-7).
 
 import Ledger
-import Primitives
 
 extension EarlierRules {
   /// A parcel that is being emptied may be in a margin call, but has to wait for the end of its warning or liquidation.

@@ -4,7 +4,6 @@
 // rewards come out of that share, and whoever buys from the pool gains nothing that belongs to the book's clients.
 
 import Ledger
-import Primitives
 import Trading
 
 extension EarlierRules {

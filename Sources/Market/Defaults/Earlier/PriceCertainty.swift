@@ -1,6 +1,5 @@
 // Whether the house may act on a debtor although some of its prices are old or in doubt (LIQ-2, DOUBT-4).
 
-import Ledger
 import Primitives
 import Trading
 

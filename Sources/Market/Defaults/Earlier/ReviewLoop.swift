@@ -1,7 +1,5 @@
 // The margin check of versions 1 to 4, which has no limit on the reviews of a block (rule 25, WATCH-1).
 
-import Ledger
-import Primitives
 import Trading
 
 extension EarlierRules {

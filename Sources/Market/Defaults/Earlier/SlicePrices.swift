@@ -2,7 +2,6 @@
 //
 // A *band* is a distance from the mark, to the debtor's disadvantage.
 
-import Ledger
 import Primitives
 import Trading
 

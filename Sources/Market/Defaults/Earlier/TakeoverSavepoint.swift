@@ -1,7 +1,5 @@
 // The point to which a failed takeover returns before version 4, when it could also draw on the insurance fund.
 
-import Ledger
-import Primitives
 import Trading
 
 extension DefaultManagement {

@@ -2,7 +2,6 @@
 // opposite side. This file chooses the positions, and closes them as versions 1 and 2 do. From version 3, Deleveraging.swift
 // chooses who is closed and who pays.
 
-import Ledger
 import Primitives
 import Trading
 

@@ -3,7 +3,6 @@
 // Version 5 has dropped it, because the lower offer turned every honest raise in a fast market into tear-ups (HALT-11).
 
 import Governance
-import Ledger
 import Primitives
 
 extension EarlierRules {

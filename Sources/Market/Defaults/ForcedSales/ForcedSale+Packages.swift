@@ -3,7 +3,6 @@
 // A package is the set of lots whose closing ends the shortfall. Its legs can free margin together that none frees alone, as
 // the two sides of a spread do. So the book is offered the package as a whole, and then each leg once more.
 
-import Ledger
 import Primitives
 import Trading
 

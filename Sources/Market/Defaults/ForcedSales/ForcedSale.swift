@@ -3,7 +3,6 @@
 // A leg is the account's position in one contract. This file sells single legs to the book. ForcedSale+Packages.swift sells
 // several legs together, and ForcedSale+Takeovers.swift hands a share of all of them to a bidder or the backstop.
 
-import Ledger
 import Primitives
 import Trading
 

@@ -1,6 +1,5 @@
 // The quantities in which a liquidation closes a position.
 
-import Ledger
 import Primitives
 import Trading
 

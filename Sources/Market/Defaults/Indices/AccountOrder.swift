@@ -1,8 +1,5 @@
 // A sorted set of accounts, from which a block takes the first few without reading the others.
 
-import Ledger
-import Primitives
-
 /// An account with its place in some order. The lower rank comes first, and the older account wins a tie.
 struct RankedAccount: Comparable, Sendable {
   let rank: UInt64

@@ -4,7 +4,6 @@
 // the others. It is derived from the table, and is as new as the last call of `follow`.
 
 import Ledger
-import Primitives
 
 struct LiquidationIndex: Sendable {
   typealias Entry = (account: AccountIndex, record: LiquidationRecord)

@@ -3,9 +3,6 @@
 // It has every account that waits, and perhaps others. Which others differs between nodes, so whoever takes an account from it
 // has to find out whether that account really waits.
 
-import Ledger
-import Primitives
-
 struct ReviewQueue: Sendable {
   private var byCover: AccountOrder = AccountOrder()
   /// The same accounts, all with the rank zero.

@@ -1,7 +1,6 @@
 // What readers and other parts may ask about an account's liquidation.
 
 import Ledger
-import Primitives
 public import Trading
 
 extension DefaultManagement {

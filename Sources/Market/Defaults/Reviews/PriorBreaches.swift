@@ -4,7 +4,6 @@
 // of reviews, many accounts in breach are not in liquidation yet. One lot torn up would give each of them that cure for a shortfall
 // of its own making.
 
-import Ledger
 import Primitives
 
 struct PriorBreaches {

@@ -8,7 +8,6 @@
 //
 // Long options lose most at their strikes, which can lie between two scenarios. So an expiry also settles at such strikes.
 
-import Ledger
 import Primitives
 
 struct ExcessLoss {

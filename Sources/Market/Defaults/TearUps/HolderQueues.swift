@@ -5,7 +5,6 @@
 // wait are left out of those passes, and three more follow for them (STOP-16). Listing the holders reads all positions,
 // so the queues serve all of a block's tear-ups, and each tear-up goes on where the one before it stopped.
 
-import Ledger
 import Primitives
 import Trading
 

@@ -5,9 +5,7 @@
 // risk, but all of a holder's repairs together only 1 % of its equity. With an equity of 300,000, a future that risks 18,000 may
 // cost 180, until the repairs have cost 3,000. A holder that must be cured while its repair waits pays for that out of the same 3,000.
 
-import Ledger
 import Primitives
-import Trading
 
 struct RepairLimit {
   private static let costDivisor: Amount = 100

@@ -4,7 +4,6 @@
 // excess that it leaves is remembered, so that many small tear-ups cannot each add a tolerance. The former portfolio does
 // not follow the owner's trades. If it did, a new hedge would count as a chosen risk, and the repair could leave it naked.
 
-import Ledger
 import Primitives
 import Trading
 

@@ -3,8 +3,6 @@
 // A cure lowers the margin, but it does not restore a hedge. For example, it closes the carried calls for which a repair has
 // waited, and leaves the futures that hedged them. Such sales are not the owner's choice, so the repair answers for what they leave.
 
-import Ledger
-import Primitives
 import Trading
 
 struct WaitingRepairs {

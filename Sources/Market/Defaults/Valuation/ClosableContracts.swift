@@ -3,8 +3,6 @@
 // In a crash thousands of accounts wait for a turn. This is found once for each contract, so that an account's prices need not be
 // judged before its turn has come.
 
-import Ledger
-import Primitives
 import Trading
 
 struct ClosableContracts {

@@ -9,7 +9,6 @@
 // against the margin of those underlyings in which it has a usable position. With all prices usable, that is simply its equity
 // against its margin.
 
-import Governance
 import Ledger
 import Primitives
 import Trading

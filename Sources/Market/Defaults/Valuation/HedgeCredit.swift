@@ -7,7 +7,6 @@
 //
 // The first term is what the call may have gained. The second offsets the margin that is still computed from its outdated mark.
 
-import Ledger
 import Primitives
 import Trading
 

@@ -1,6 +1,5 @@
 // The prices on which a liquidation may act, and the fees and payments that follow from it.
 
-import Ledger
 import Primitives
 
 extension MarketState {

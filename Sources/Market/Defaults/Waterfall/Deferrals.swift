@@ -4,7 +4,6 @@
 // money that may never arrive. So the debtor's loss and the winners' shares are both deferred to the open step. The winners
 // keep the gain as equity, but cannot use it until that step ends or the debtor recovers.
 
-import Ledger
 import Primitives
 
 enum Deferrals {

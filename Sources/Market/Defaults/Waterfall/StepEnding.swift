@@ -1,6 +1,5 @@
 // What follows new prices: their steps end, the margins are checked, and the debts are paid (CHARGE-1).
 
-import Ledger
 import Primitives
 public import Trading
 

@@ -3,7 +3,6 @@
 // A debt falls first on the gains in the underlyings in which the debtor lost, since that is where its money went. What those
 // cannot bear falls on all net gains. Nobody pays more than its net gain or its firm equity.
 
-import Ledger
 import Primitives
 
 struct Winners {

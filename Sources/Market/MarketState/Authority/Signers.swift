@@ -1,7 +1,6 @@
 // Who may sign for an account: its owner, a delegated key within its limits, or a validator for itself.
 
 import Governance
-import Ledger
 public import Primitives
 
 extension MarketState {

@@ -1,6 +1,5 @@
 // What may leave an account: free cash that its margin does not need, on fresh prices (rule 3).
 
-import Ledger
 public import Primitives
 
 extension MarketState {

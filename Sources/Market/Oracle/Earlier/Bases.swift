@@ -3,7 +3,6 @@
 import ClearingModel
 import Ledger
 import Portfolios
-import Primitives
 import Rulebook
 
 extension EarlierRules {

@@ -1,7 +1,6 @@
 // Admits and stores the validators' observations. Rounds.swift makes prices of them.
 
 public import ClearingModel
-import Governance
 import Ledger
 public import Primitives
 public import Rulebook

@@ -1,7 +1,6 @@
 // The settlement price of an expiry: the time-weighted mean of its index before the expiry (rule 27).
 
 public import ClearingModel
-import Governance
 import Ledger
 import Portfolios
 public import Primitives

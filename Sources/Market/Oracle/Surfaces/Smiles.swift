@@ -2,7 +2,6 @@
 // (SURF-2 to SURF-5).
 
 import ClearingModel
-import Governance
 import Ledger
 import Portfolios
 import Pricing

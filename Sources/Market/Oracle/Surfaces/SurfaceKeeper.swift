@@ -10,7 +10,6 @@
 import ClearingModel
 import Ledger
 import Primitives
-import Rulebook
 import Wire
 
 struct SurfaceKeeper: StateTables {

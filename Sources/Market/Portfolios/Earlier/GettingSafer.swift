@@ -1,7 +1,5 @@
 // The gap check of versions 4 and 5. In version 5 a change passed if it made the account safer (GAP-3, GAP-5).
 
-import Primitives
-
 /// A yes or no for each direction of a gap.
 typealias GapDirections = (fall: Bool, rise: Bool)
 

@@ -1,7 +1,6 @@
 // The volatility curve of version 1 for an expiry that has no fitted slice (rule 18 of that version).
 
 import Pricing
-import Primitives
 
 extension EarlierRules {
   /// The volatility at a place on the curve, in 1e-9. The variance is linear between the pillars, and flat beyond them.

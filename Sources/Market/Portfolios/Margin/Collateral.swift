@@ -5,7 +5,6 @@
 // price the worst subset of its open orders is that of the orders which lose there, and their losses bend the line only
 // downwards or at their own strikes. So the least value is at a strike or at zero, unless the line falls for ever.
 
-import Ledger
 import Primitives
 
 /// A position, or an open order that may become one, as a payoff at settlement.

@@ -4,8 +4,6 @@
 // far their observations lie apart. For example, three of four validators report 100,000, 100,010 and 99,950. Their
 // dispersion is 10, a hundredth of the 1 % that would leave no confidence, so the confidence is 3/4 times 0.99.
 
-import Primitives
-
 public enum Confidence {
   /// Below this confidence, in 1e-6, a round is in doubt.
   static let least: Int64 = 550_000

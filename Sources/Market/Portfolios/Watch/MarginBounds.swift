@@ -6,7 +6,6 @@
 // (ScenarioSums.swift), and is uncertain only by the sag of long options.
 
 import Ledger
-import Primitives
 
 /// An account's equity, and bounds on the margins of its positions. Open orders do not count (COVER-1).
 public struct MarginBounds: Sendable {

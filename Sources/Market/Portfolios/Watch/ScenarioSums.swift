@@ -5,7 +5,6 @@
 // scenarios, and at most their sag more (MARGIN-2). A change of the floor or of the stop level must be followed here.
 
 import CScenarios
-import Ledger
 import Primitives
 
 /// Sums the scenarios of one account after another. Between accounts it keeps only the memory of its arrays.

@@ -1,6 +1,5 @@
 // Finds the price of a call auction from the two sides of a book. It changes nothing.
 
-import MarketState
 import Primitives
 
 /// The one price at which a call auction trades.

@@ -3,7 +3,6 @@
 // Only the best price of each leg counts. A resting order may turn out to give less than it shows, and `comboLimits`
 // holds such findings for the combo order that is being matched (SPREAD-5).
 
-import Ledger
 import MarketState
 import Primitives
 

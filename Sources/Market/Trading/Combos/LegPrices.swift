@@ -6,7 +6,6 @@
 // For example, a spread buys a call marked at 3,000 and sells one marked at 1,900, so its mark is 1,100. If it trades
 // at 1,150, the first call trades at 3,050 and the second at 1,900.
 
-import Ledger
 import MarketState
 import Primitives
 

@@ -3,7 +3,6 @@
 // The checks are those of an ordinary fill: self-trade prevention, reduce-only, quote protection and margin. But none
 // of the planned fills has happened yet, so each check also counts what the same account gives earlier in the plan.
 
-import Ledger
 import MarketState
 import Primitives
 

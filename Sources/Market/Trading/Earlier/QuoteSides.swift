@@ -1,7 +1,6 @@
 // Mass quotes in protocol versions 1 and 2.
 
 import MarketState
-import Primitives
 
 extension EarlierRules {
   /// The bid is replaced before the previous ask leaves, so a bid at or beyond that ask is refused (QUOTE-1).

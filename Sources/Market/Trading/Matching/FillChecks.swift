@@ -2,7 +2,6 @@
 // again. First `tradableLots` finds how much the resting order may give. Then `mayFill` puts that fill to the solvency
 // check, which judges the margin of both parties (INV-9).
 
-import Ledger
 import MarketState
 import Primitives
 

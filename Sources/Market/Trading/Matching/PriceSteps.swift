@@ -4,9 +4,7 @@
 // step can be charged for the loss. A step stays open while the contract has no usable price, and the trades of that
 // time count towards its gains (CHARGE-1).
 
-import Ledger
 public import MarketState
-import Primitives
 
 extension Trading {
   /// Whether the contract's price is not usable. It is always false in a market that counts no steps.

@@ -4,7 +4,6 @@
 // A transfer has three steps. `admitTransfer` finds the receiver. The caller then makes sure that neither account is in
 // trouble, which default management knows (P3). Finally `transferPositions` moves everything or nothing.
 
-import Ledger
 public import MarketState
 import Primitives
 

@@ -5,7 +5,6 @@
 
 import Ledger
 public import MarketState
-import Primitives
 
 extension Trading {
   // MARK: At the owner's request

@@ -5,7 +5,6 @@
 
 import Ledger
 public import MarketState
-import Primitives
 
 extension Trading {
   /// A state to return to. It is valid until the transaction closes.
