@@ -24,29 +24,6 @@ import Testing
     #expect(difference <= 2 + abs(expected) / 1_000_000_000_000, sourceLocation: location)
   }
 
-  @Test func chainUnitsAreTheDecimalsInOtherUnits() {
-    var random = SeededRandom(seed: 1)
-    for _ in 0..<5_000 {
-      let state = State(&random)
-      let seconds = 3_600 + Int64(random.below(100_000_000))
-      let volatility = 50_000_000 + Int64(random.below(3_000_000_000))
-      for kind in OptionKind.allCases {
-        let chain = Black76.greeks(
-          kind, forward: state.forward, strike: state.strike, volatility: volatility, seconds: seconds)
-        let value = TheoreticalPrice.evaluate(
-          kind, forward: state.forward, strike: state.strike, seconds: seconds, volatility: volatility)
-        #expect(abs((Int128(chain.delta) * 1_000_000_000_000) >> 32 - Int128(value.delta)) <= 300)
-        // Per 1 % of the forward: gamma per USD times F / 100.
-        let perPercent = Int128(value.gamma) * Int128(state.forward) / 100_000_000
-        let gamma = (perPercent << 32) / 1_000_000_000_000_000
-        let resolution = (Int128(state.forward) << 32) / Int128(100_000_000_000_000_000_000_000)
-        #expect(abs(Int128(chain.gamma) - gamma) <= 2 + resolution)
-        #expect(abs(chain.vega * 1_000 - value.vegaPerPoint) <= 501)
-        #expect(chain.theta == value.thetaPerDay)
-      }
-    }
-  }
-
   /// (V(F+h) - V(F-h)) / 2h against delta, and the same over volatility against vega: an independent path to both.
   @Test func greeksAreTheSlopesOfThePrice() {
     var random = SeededRandom(seed: 2)
@@ -60,20 +37,23 @@ import Testing
         let total = Black76.totalVolatility(volatility: volatility, nanoseconds: nanoseconds)
         return Black76.price(kind, forward: forward, strike: state.strike, totalVolatility: total)
       }
-      let total = Black76.totalVolatility(volatility: volatility, nanoseconds: nanoseconds)
       for kind in OptionKind.allCases {
-        let greeks = Black76.greeks(
-          kind, forward: state.forward, strike: state.strike, totalVolatility: total, nanoseconds: nanoseconds)
+        let greeks = TheoreticalPrice.evaluate(
+          kind, forward: state.forward, strike: state.strike, nanoseconds: nanoseconds, volatility: volatility)
+        // Delta and gamma in Q32, the latter per 1 % of the forward. Vega is in 1e-6 USD per volatility point.
+        let delta = (Int128(greeks.delta) << 32) / 1_000_000_000_000
+        let gamma = ((Int128(greeks.gamma) * Int128(state.forward) / 100_000_000) << 32) / 1_000_000_000_000_000
+        let vega = (greeks.vegaPerPoint + 500) / 1_000
         let h = state.forward / 1_000
         let up = value(kind, state.forward + h, volatility)
         let down = value(kind, state.forward - h, volatility)
         let slope = (Int128(up - down) << 32) / Int128(2 * h)
-        #expect(abs(slope - Int128(greeks.delta)) < 1 << 32 / 5_000 + (1 << 32) / Int128(h))
+        #expect(abs(slope - delta) < 1 << 32 / 5_000 + (1 << 32) / Int128(h))
         let bend = (Int128(up - 2 * value(kind, state.forward, volatility) + down) << 32) / Int128(h)
-        #expect(abs(bend * 10 - Int128(greeks.gamma)) < 1 << 20 + Int128(greeks.gamma) / 200 + (40 << 32) / Int128(h))
+        #expect(abs(bend * 10 - gamma) < 1 << 20 + gamma / 200 + (40 << 32) / Int128(h))
         let richer = value(kind, state.forward, volatility + 1_000_000)
         let poorer = value(kind, state.forward, volatility - 1_000_000)
-        #expect(abs((richer - poorer) * 5 - greeks.vega) <= 10 + greeks.vega / 1_000)
+        #expect(abs((richer - poorer) * 5 - vega) <= 10 + vega / 1_000)
       }
     }
   }
@@ -85,8 +65,8 @@ import Testing
   }
 
   @Test func greeksOfIntrinsicValue() {
-    let call = Black76.greeks(.call, forward: 5, strike: 3, totalVolatility: 0, nanoseconds: 1)
-    #expect(call == Greeks(delta: 1 << 32, gamma: 0, vega: 0, theta: 0))
+    let call = TheoreticalPrice.evaluate(.call, forward: 5, strike: 3, nanoseconds: 1, volatility: 0)
+    #expect(call.delta == 1_000_000_000_000 && call.gamma == 0 && call.vega == 0 && call.thetaPerDay == 0)
     let put = TheoreticalPrice.evaluate(.put, forward: 3, strike: 5, seconds: 0, volatility: 1)
     #expect(put.delta == -1_000_000_000_000 && put.price == 2 && put.vega == 0)
   }
@@ -95,10 +75,6 @@ import Testing
     var random = SeededRandom(seed: 3)
     for _ in 0..<50_000 {
       let kind: OptionKind = random.next() & 1 == 0 ? .call : .put
-      let greeks = Black76.greeks(
-        kind, forward: extreme(&random), strike: extreme(&random), lnForward: extreme(&random),
-        lnStrike: extreme(&random), totalVolatility: extreme(&random), nanoseconds: extreme(&random))
-      #expect(greeks.vega >= 0 && greeks.gamma >= 0 && greeks.theta <= 0 && abs(greeks.delta) <= 1 << 32)
       let value = TheoreticalPrice.evaluate(
         kind, forward: extreme(&random), strike: extreme(&random), seconds: extreme(&random),
         volatility: extreme(&random))

@@ -63,12 +63,6 @@ struct Measurements {
     measure("exponential") { FixedMath.expQ56($0.volatility.total) }
     measure("total volatility") { Black76.totalVolatility(volatility: 650_000_000, nanoseconds: $0.nanoseconds) }
     measure("volatility state") { VolatilityState(total: $0.volatility.total).total }
-    measure("greeks", rounds: 10) {
-      let greeks = Black76.greeks(
-        .call, forward: $0.forward, strike: $0.strike, lnForward: $0.lnForward, lnStrike: $0.lnStrike,
-        totalVolatility: $0.volatility.total, nanoseconds: $0.nanoseconds)
-      return greeks.delta &+ greeks.gamma &+ greeks.vega &+ greeks.theta
-    }
     measure("implied volatility", rounds: 5) {
       Black76.impliedTotalVolatility(.call, price: $0.price, forward: $0.forward, strike: $0.strike) ?? 0
     }

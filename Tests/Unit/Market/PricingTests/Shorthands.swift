@@ -12,16 +12,6 @@ extension Black76 {
       kind, forward: forward, strike: strike, lnForward: lnForward, lnStrike: lnStrike,
       volatility: VolatilityState(total: totalVolatility))
   }
-
-  /// The Greeks from a volatility in 1e-9 and seconds.
-  static func greeks(
-    _ kind: OptionKind, forward: Price, strike: Price, volatility: Int64, seconds: Int64
-  ) -> Greeks {
-    let nanoseconds = seconds.multiplied(by: 1_000_000_000) ?? (seconds < 0 ? 0 : .max)
-    return greeks(
-      kind, forward: forward, strike: strike,
-      totalVolatility: totalVolatility(volatility: volatility, nanoseconds: nanoseconds), nanoseconds: nanoseconds)
-  }
 }
 
 extension TheoreticalPrice {
