@@ -2,7 +2,6 @@
 
 import Clearing
 import Glibc
-import Primitives
 
 struct MoveSearches {
   /// The ends of `WhatIf.spotRange` as distances in log price.

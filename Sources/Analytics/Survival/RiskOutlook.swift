@@ -8,7 +8,6 @@
 
 public import Clearing
 import Glibc
-import Pricing
 public import Primitives
 
 public struct RiskOutlook: Sendable {

@@ -5,9 +5,7 @@ import Execution
 import Ledger
 import Node
 import Primitives
-import Sodium
 import Storage
-import Threshold
 import Wire
 
 enum CommitteeKeyAudit {

@@ -1,8 +1,6 @@
 // Finds what would keep a node from starting or from voting, and says what to do about each. The node may run meanwhile.
 
 import APIModel
-import Clearing
-import CommitteeKey
 import Execution
 import Glibc
 import Ledger

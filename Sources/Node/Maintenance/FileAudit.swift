@@ -4,7 +4,6 @@ import Execution
 import Ledger
 import Node
 import Platform
-import Primitives
 import Reliability
 import Storage
 

@@ -4,9 +4,7 @@ package import Clearing
 public import Execution
 import Interchain
 package import Ledger
-import Platform
 public import Primitives
-import Wire
 
 public struct ResumptionReport: Codable, Sendable {
   public struct Entry: Codable, Sendable {

@@ -4,7 +4,6 @@ import APIModel
 import Execution
 import Ledger
 import Node
-import Platform
 import Primitives
 import Sodium
 import Storage

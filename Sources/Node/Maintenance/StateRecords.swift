@@ -3,7 +3,6 @@
 import Clearing
 import Governance
 import Ledger
-import Primitives
 import Wire
 
 struct StateRecords {

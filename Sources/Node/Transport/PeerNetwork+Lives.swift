@@ -6,7 +6,6 @@ import Logging
 import NIOCore
 import Platform
 import Primitives
-import Sodium
 import Wire
 
 extension PeerNetwork {

@@ -7,7 +7,6 @@ import Glibc
 public import Gossip
 import NIOCore
 import Primitives
-import Sodium
 
 extension NodeAddress {
   init?(_ address: SocketAddress?, port: Int) {

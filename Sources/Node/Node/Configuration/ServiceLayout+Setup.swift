@@ -2,7 +2,6 @@
 
 import Glibc
 public import Platform
-import Primitives
 public import Sodium
 
 extension ServiceLayout {

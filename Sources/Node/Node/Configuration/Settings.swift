@@ -2,7 +2,6 @@
 // refusing and writing the file all follow this one table.
 
 import Networking
-import Platform
 import Primitives
 import Replica
 import ServiceKit

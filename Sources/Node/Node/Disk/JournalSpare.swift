@@ -1,7 +1,6 @@
 // Keeps the slow parts of replacing the journal away from the thread whose writes the votes wait for.
 
 import Dispatch
-import Ledger
 import Storage
 import Synchronization
 

@@ -1,6 +1,5 @@
 // Whether the certificates that a ledger holds prove its state: by the group key, and that key by its validators' votes.
 
-import Clearing
 public import Consensus
 public import Execution
 import Governance

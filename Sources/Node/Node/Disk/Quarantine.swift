@@ -2,7 +2,6 @@
 // proof of each. What it votes by, the journal, stays where it is: nothing that was promised is forgotten.
 
 public import Execution
-import Ledger
 import Platform
 public import Primitives
 import Storage

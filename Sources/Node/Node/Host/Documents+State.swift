@@ -9,7 +9,6 @@ import Interchain
 import Ledger
 import Outage
 public import Primitives
-import SealQueue
 import Shards
 public import ZeroKnowledge
 

@@ -2,7 +2,6 @@
 
 public import APIModel
 import Clearing
-import CommitteeKey
 import Governance
 import Primitives
 public import Replica

@@ -5,7 +5,6 @@
 
 import Clearing
 import Execution
-import Ledger
 import NIOCore
 import NIOPosix
 import Platform

@@ -1,6 +1,5 @@
 // What the ledger of a node says of versions of the protocol that this program does not run (V14).
 
-import Clearing
 public import Governance
 import Ledger
 import Platform

@@ -5,7 +5,6 @@ import Clearing
 import Consensus
 import Execution
 public import Governance
-import Ledger
 import Platform
 public import Primitives
 import Storage

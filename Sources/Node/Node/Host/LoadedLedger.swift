@@ -1,6 +1,5 @@
 // Reads the state of an open ledger on two threads.
 
-import Clearing
 import Execution
 import Ledger
 import Sodium

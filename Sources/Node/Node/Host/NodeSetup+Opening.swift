@@ -1,7 +1,6 @@
 // Opens the ledger and builds the replica with its host and threads.
 
 import Books
-import Clearing
 public import Consensus
 import Execution
 import Glibc

@@ -15,7 +15,6 @@ import NIOPosix
 import Platform
 public import Primitives
 public import Replica
-import SealQueue
 public import Sodium
 import StateSync
 public import Storage

@@ -4,7 +4,6 @@ public import APIModel
 import Clearing
 import CommitteeKey
 import Execution
-import Platform
 import Primitives
 public import Replica
 import SealQueue

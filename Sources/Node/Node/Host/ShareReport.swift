@@ -1,7 +1,6 @@
 // What operators are told about shares of the group key and about stopping this node (SHARE-6 to SHARE-8).
 
 public import APIModel
-import Clearing
 import Consensus
 import Governance
 import Platform

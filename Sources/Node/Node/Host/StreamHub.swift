@@ -1,6 +1,5 @@
 // Who hears of every block: the API's event streams, and the newest blocks, with which a stream may begin.
 
-import Clearing
 import Consensus
 import Primitives
 import Replica

@@ -3,7 +3,6 @@
 import APIModel
 import Clearing
 import Consensus
-import Execution
 import Platform
 public import Primitives
 public import Replica

@@ -3,7 +3,6 @@
 import Clearing
 import Consensus
 import Execution
-import Gossip
 public import NIOCore
 import Platform
 import Primitives

@@ -2,9 +2,7 @@
 
 import NIOCore
 import Platform
-import Primitives
 import Reliability
-import Replica
 
 /// Confined to the host's loop.
 final class UptimeWatch {

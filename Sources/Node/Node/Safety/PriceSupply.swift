@@ -1,7 +1,6 @@
 // Which prices the network has had lately, and which validator publishes which, by the chain's state alone.
 
 public import Clearing
-import Governance
 import Ledger
 import Primitives
 

@@ -2,7 +2,6 @@
 
 public import APIModel
 import Clearing
-import Execution
 public import Governance
 import Platform
 import Primitives

@@ -4,7 +4,6 @@ import Consensus
 import Dispatch
 import Execution
 import NIOCore
-import Platform
 import Primitives
 import Replica
 import StateSync

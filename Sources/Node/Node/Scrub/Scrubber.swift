@@ -2,7 +2,6 @@
 // of docs/spec/operations/storage.md).
 
 import Dispatch
-import Execution
 import Ledger
 public import Logging
 import Platform
