@@ -41,7 +41,7 @@ public struct ClearingHouse: Sendable {
   public internal(set) var defaults: DefaultManagement = DefaultManagement()
   public internal(set) var custody: Custody = Custody()
   public internal(set) var settlement: Settlement = Settlement()
-  var progress: BlockProgress = BlockProgress()
+  package internal(set) var progress: BlockProgress = BlockProgress()
 
   /// An audit of all caches: derives everything from the tables again before each transaction, and checks every account in each
   /// round. No result may differ.

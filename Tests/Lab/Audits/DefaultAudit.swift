@@ -1,5 +1,6 @@
 // Invariants of liquidation and default, from the events of a block.
 
+import Clearing
 import Ledger
 import Primitives
 

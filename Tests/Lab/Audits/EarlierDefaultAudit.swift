@@ -1,9 +1,10 @@
 // Invariants of liquidation and default under versions 1 to 3, from the events of a block.
 
+import Clearing
 import Ledger
 import Primitives
 
-extension EarlierRules {
+enum EarlierRules {
   static func checkLossSharing(_ events: [Event], by audit: BlockAudit) -> [Violation] {
     audit.checkWaterfall(events) + audit.checkTearUps(events) + audit.checkCloseOuts(events)
   }

@@ -1,5 +1,6 @@
 // Invariants of what happened, from the events of a block: what a follower of the feed can check as well.
 
+import Clearing
 import Ledger
 import Primitives
 
@@ -148,16 +149,16 @@ struct BlockAudit {
   }
 
   /// INV-17: whoever withdrew, and neither traded nor ordered afterwards, has its initial margin.
-  static func checkWithdrawn(_ events: [Event], trading: Trading, in market: inout MarketState) -> [Violation] {
+  static func checkWithdrawn(_ events: [Event], in house: inout ClearingHouse) -> [Violation] {
     var found: [Violation] = []
     var active: Set<AccountID> = []
     for event in events.reversed() {
       if case .withdrawalRequested(let request, let id, _) = event.kind, !active.contains(id),
-        let account = market.portfolios.find(id), market.portfolios.requirement(account).base.excess < 0
+        house.lacksInitialMargin(id)
       {
         found.append(Violation(invariant: 17, detail: "withdrawal \(request) took margin of \(id)"))
       }
-      if case .book(let change) = event.kind, let order = trading.tables.orders[OrderKey(change.order)] {
+      if case .book(let change) = event.kind, let order = house.trading.tables.orders[OrderKey(change.order)] {
         active.insert(order.account)
       }
       for move in moves(event) { active.insert(move.key.account) }

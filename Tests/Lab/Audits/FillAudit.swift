@@ -1,7 +1,7 @@
-// Checks how a block's orders were filled, from its events and the state after it. It is for tests and audits.
+// Checks how a block's orders were filled, from its events and the state after it.
 
+import Clearing
 import Ledger
-public import MarketState
 import Primitives
 
 extension Trading {
@@ -9,7 +9,7 @@ extension Trading {
   /// price band, and in the order of price and time (INV-7).
   ///
   /// - Parameter isForced: Whether the event with this sequence number comes from a forced sale.
-  public func checkFills(_ events: [Event], isForced: (UInt64) -> Bool, in market: MarketState) -> [Violation] {
+  func checkFills(_ events: [Event], isForced: (UInt64) -> Bool, in market: MarketState) -> [Violation] {
     let changes = LastChanges(in: events)
     var found: [Violation] = []
     var restingPrices: [OrderID: Price] = [:]
@@ -61,21 +61,6 @@ extension Trading {
     guard isForcedSale else { return tradeBand(number, in: market).contains(price) }
     let distanceFromMark = abs(price - (market.marks[number].price ?? 0))
     return distanceFromMark <= forcedSaleWidth(number, in: market)
-  }
-
-  /// An order that still rests although it should have traded before the trade's maker.
-  private func orderPassedOver(
-    by trade: TradeEvent, makerPrice: Price, _ number: InstrumentIndex, in market: MarketState
-  ) -> OrderID? {
-    for level in orderBooks[number, trade.takerSide.opposite].levels.reversed() {
-      let isBetter = trade.takerSide == .buy ? level.price < makerPrice : level.price > makerPrice
-      // Where a level is shared out among its orders, time gives no strict precedence at the same price.
-      let competesInTime = level.price == makerPrice && !market.terms.trading.hasShares
-      guard isBetter || competesInTime else { return nil }
-      // An order's priority is never below its number, so a priority below the maker's number was there first.
-      if let first = level.queue.first, first.priority < trade.makerOrder { return first.id }
-    }
-    return nil
   }
 }
 

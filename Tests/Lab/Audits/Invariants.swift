@@ -20,4 +20,18 @@ extension ClearingHouse {
     found += custody.checkCustody(in: market)
     return found
   }
+
+  /// Broken invariants of what happened. Right after the block, while the combos that it names exist. `reducing`: orders that
+  /// may only reduce, as far as the caller knows them. Mutating because it may bring the risk arrays up to date.
+  public mutating func checkEvents(_ events: [Event], reducing: Set<OrderID> = []) -> [Violation] {
+    // This one changes caches, so it runs before the audit holds the parts: otherwise they would be copied.
+    let ofWithdrawals = BlockAudit.checkWithdrawn(events, in: &self)
+    let audit = BlockAudit(market: market, trading: trading, defaults: defaults, progress: progress)
+    var found = audit.checkMoves(events, reducing: reducing)
+    found += trading.checkFills(events, isForced: progress.isForced, in: market)
+    found += ofWithdrawals
+    found += audit.checkLossSharing(events)
+    found += audit.checkSingleEvents(events)
+    return found
+  }
 }

@@ -2,7 +2,7 @@
 
 import Primitives
 
-struct BlockProgress: Sendable {
+package struct BlockProgress: Sendable {
   /// Whether positions were open since the previous block, and in all that time nobody could close one (PERIOD-4).
   var wasMarketStopped: Bool = false
   /// Whether a resumed chain holds back all accounts, or those that still owe something (RESUME-6, RESUME-7).
@@ -14,9 +14,9 @@ struct BlockProgress: Sendable {
 
   // The audits read these after the block has closed.
   /// The sequence number of the first event that follows the time-driven work and the liquidation at the block's start.
-  var firstOfCommands: UInt64 = 0
+  package internal(set) var firstOfCommands: UInt64 = 0
   /// The sequence numbers of the events of the house's turns in liquidation.
   var forcedEvents: [Range<UInt64>] = []
 
-  func isForced(_ event: UInt64) -> Bool { forcedEvents.contains { $0.contains(event) } }
+  package func isForced(_ event: UInt64) -> Bool { forcedEvents.contains { $0.contains(event) } }
 }

@@ -2,7 +2,7 @@
 
 import Ledger
 public import MarketState
-import Primitives
+package import Primitives
 
 extension Trading {
   /// Checks that the books and the portfolios hold exactly the orders of the table, that each level adds up, and that no
@@ -26,6 +26,21 @@ extension Trading {
       found.append(Violation(invariant: 6, detail: "\(restingCount) orders in books, \(storedCount) in the table"))
     }
     return found
+  }
+
+  /// An order that still rests although it should have traded before the trade's maker.
+  package func orderPassedOver(
+    by trade: TradeEvent, makerPrice: Price, _ number: InstrumentIndex, in market: MarketState
+  ) -> OrderID? {
+    for level in orderBooks[number, trade.takerSide.opposite].levels.reversed() {
+      let isBetter = trade.takerSide == .buy ? level.price < makerPrice : level.price > makerPrice
+      // Where a level is shared out among its orders, time gives no strict precedence at the same price.
+      let competesInTime = level.price == makerPrice && !market.terms.trading.hasShares
+      guard isBetter || competesInTime else { return nil }
+      // An order's priority is never below its number, so a priority below the maker's number was there first.
+      if let first = level.queue.first, first.priority < trade.makerOrder { return first.id }
+    }
+    return nil
   }
 
   private func isWronglyCrossed(_ number: InstrumentIndex, _ id: InstrumentID) -> Bool {
