@@ -234,9 +234,9 @@ testFolder("Lab") {
   // A naive second clearing engine and a plaintext private book
   module("Reference", uses: ["Clearing"])
   // Virtual time, network and disks around many replicas
-  module("Simulator", uses: ["HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
+  module("Simulator", uses: ["Audits", "HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
   // Linked networks, shards and private books with honest and dishonest actors, block by block
-  module("BlockSimulator", uses: ["Reference", "Segments"])
+  module("BlockSimulator", uses: ["Audits", "Reference", "Segments"])
   // Trains and evaluates tuning models in the simulator
   module("Training", uses: ["Simulator"])
   // The file that places a simulated network's validators in regions
@@ -261,10 +261,10 @@ testFolder("Support") {
   module("DiskRecorder", as: .c)
   module("CrashProbe", uses: ["DiskRecorder", "Storage"], as: .executable)
   module("ReplicaCluster", uses: ["Replica"])
-  module("RandomMarkets", uses: ["Reference"])
-  module("LargeHouses", uses: ["Clearing"], .unoptimised)
+  module("RandomMarkets", uses: ["Audits", "Reference"])
+  module("LargeHouses", uses: ["Audits"], .unoptimised)
   module("RecordedRuns", uses: ["BlockSimulator", "CZstd", "TestSupport"], .unoptimised)
-  module("ProfitSearch", uses: ["Clearing"])
+  module("ProfitSearch", uses: ["Audits"])
   module("FindProfit", uses: ["ProfitSearch"], .unoptimised, as: .executable)
   module("MarginProbe", uses: ["Clearing", "OptionChains", "SmileFit"], .unoptimised, as: .executable)
   module("Scenarios", uses: ["Simulator"], .unoptimised)
@@ -275,12 +275,12 @@ testFolder("Fixtures") {
   fixtures("Channel", uses: ["Channel"])
   fixtures("BookProofs", uses: ["ZeroKnowledge"])
   fixtures("Outage", uses: ["Outage"])
-  fixtures("Engine", uses: ["Statements"])
+  fixtures("Engine", uses: ["Audits", "Statements"])
   fixtures("Consensus", uses: ["DealtCoins"])
   fixtures("Gossip", uses: ["Gossip"], code: .optimised)
   fixtures("Links", uses: ["BlockSimulator"])
   fixtures("Segments", uses: ["BlockSimulator", "Simulator"])
-  fixtures("Replica", uses: ["ReplicaCluster"])
+  fixtures("Replica", uses: ["Audits", "ReplicaCluster"])
   fixtures("Reliability", uses: ["Reliability"])
   fixtures("Survival", uses: ["Survival"])
   fixtures("Storage", uses: ["Storage"])

@@ -21,7 +21,7 @@ import Testing
   @Test(arguments: [#"module("Benchmarks", uses: ["#, "let shared = ["])
   func aSimulatorThatAnyModuleUsesIsFound(after text: String) {
     let planted = ManifestGraph(Module.manifest.replacing(text, with: text + #""Simulator", "#))
-    #expect(planted.testModules(linkedInto: "novation") == ["Reference", "Simulator"])
+    #expect(planted.testModules(linkedInto: "novation") == ["Audits", "Reference", "Simulator"])
   }
 }
 

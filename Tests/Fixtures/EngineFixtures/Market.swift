@@ -1,5 +1,6 @@
 // A small market to test with: named traders, one block after the other, every invariant checked after each.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

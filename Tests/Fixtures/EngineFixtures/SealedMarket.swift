@@ -1,5 +1,6 @@
 // A test market with sealing on. It plays the barrier's part: it keeps each envelope's body and hands it over at the opening.
 
+import Audits
 import Clearing
 import Governance
 import Ledger

@@ -1,3 +1,4 @@
+import Audits
 import Clearing
 import Governance
 import Ledger

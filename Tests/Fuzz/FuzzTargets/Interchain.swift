@@ -1,5 +1,6 @@
 // Swaps, links and shards: their decoders, and the real engine under mutated requests, records and segments.
 
+import Audits
 import Books
 import Clearing
 import Execution

@@ -1,5 +1,6 @@
 // State machines fed with what others send: a whole replica, its lanes alone, and the clearing engine.
 
+import Audits
 import Clearing
 import Consensus
 import Execution

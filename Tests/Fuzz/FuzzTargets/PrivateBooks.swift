@@ -1,5 +1,6 @@
 // Private books: their decoders, and the real engine under mutated requests and batches.
 
+import Audits
 import BlockSimulator
 import Books
 import Clearing

@@ -1,5 +1,6 @@
 // The engine's side of sealed orders: envelopes, bodies and queue records from any bytes, and batches of any bodies.
 
+import Audits
 import Clearing
 import Governance
 import Ledger

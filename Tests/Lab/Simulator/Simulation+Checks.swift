@@ -1,5 +1,6 @@
 // Where the checker is asked, and what is looked at from time to time.
 
+import Audits
 import Clearing
 import Consensus
 import Execution

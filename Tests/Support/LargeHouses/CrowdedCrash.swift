@@ -1,6 +1,7 @@
 // The adversary of WATCH-2 to WATCH-4: more accounts breach their margins than a block reviews, and they try to profit from the wait.
 // Meanwhile the engine rolls blocks back, and its twin restarts.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

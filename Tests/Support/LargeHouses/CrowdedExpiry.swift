@@ -1,5 +1,6 @@
 // The adversary of SETTLE-2: while payments wait, traders spend their payoffs, and the engine restarts and rolls back.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

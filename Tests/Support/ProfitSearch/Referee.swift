@@ -1,5 +1,6 @@
 // Follows every account through a block's events, and checks the promises.
 
+import Audits
 import Clearing
 import Primitives
 

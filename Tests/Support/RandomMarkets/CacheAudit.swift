@@ -1,5 +1,6 @@
 // One random market on three engines, which differ only in what their caches have been through.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

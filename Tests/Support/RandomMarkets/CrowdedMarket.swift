@@ -1,6 +1,7 @@
 // A clearing house with a crowd in it, on prices that somebody else brings. After every block all invariants hold, and what the
 // house's own accounts have is what the events say that they got.
 
+import Audits
 import Reference
 public import Clearing
 import Ledger

@@ -1,5 +1,6 @@
 // A scripted market for defaults: one underlying, numbered traders, and a round a second. Amounts are in 1e-6 USD.
 
+import Audits
 public import Clearing
 public import Governance
 import Ledger

@@ -1,5 +1,6 @@
 // The engine beside the model on the same commands, with blocks taken back and restarts in between.
 
+import Audits
 public import Reference
 public import Clearing
 import Ledger

@@ -1,5 +1,6 @@
 // Turns the blocks of a run into a trail. What it hashes must never change, because every committed digest depends on it.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

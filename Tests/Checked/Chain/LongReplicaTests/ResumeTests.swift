@@ -1,5 +1,6 @@
 // RESUME-1 to RESUME-4: the state of a network that lost too many validators goes on under another genesis.
 
+import Audits
 import Clearing
 import Consensus
 import Execution

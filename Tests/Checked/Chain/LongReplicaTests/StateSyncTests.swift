@@ -1,5 +1,6 @@
 // Nodes that begin with a certified state, among honest and lying validators; rules CKPT-1 to CKPT-6.
 
+import Audits
 import Clearing
 import Consensus
 import Execution

@@ -1,5 +1,6 @@
 // Attempts to get more out of the engine than the rules give: each of these once succeeded, or would take the node down.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

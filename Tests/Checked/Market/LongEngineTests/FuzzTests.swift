@@ -1,6 +1,7 @@
 // Random and mutated transactions, extreme numbers, forks and restarts: nothing traps, every invariant holds after every
 // block, and the same blocks give the same state whatever was tried in between.
 
+import Audits
 import TestSupport
 import Clearing
 import Ledger

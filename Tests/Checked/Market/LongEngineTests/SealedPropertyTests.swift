@@ -1,5 +1,6 @@
 // SEAL-9 under random traffic: what a batch does is fixed at its close, whatever happens before it opens.
 
+import Audits
 import TestSupport
 import Clearing
 import Governance

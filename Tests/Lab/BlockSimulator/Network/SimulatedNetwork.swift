@@ -2,6 +2,7 @@
 //
 // Consensus is not simulated here; `Simulator` does that. Every block is final unless `rollBack` takes it back.
 
+import Audits
 public import Books
 public import Clearing
 import CommitteeKey

@@ -3,6 +3,7 @@
 // No judge knows a rule of the house. Each states what must have come of a whole run, so a clause that lets a little
 // through at a time excuses nothing here.
 
+import Audits
 import Clearing
 import Primitives
 

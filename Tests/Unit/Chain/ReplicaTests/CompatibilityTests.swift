@@ -4,6 +4,7 @@
 // before. Nothing records these files again, and Tests/Compatibility/Recorded/SHA256SUMS pins them. They have mock signatures, so that a
 // simulated cluster can go on from them; the complete fixtures of each release are described in docs/spec/development/testing.md.
 
+import Audits
 import Clearing
 import Consensus
 import Execution

@@ -1,5 +1,6 @@
 // Collateral of validators: posted, locked, released, and always exactly where it is said to be (rules G1 to G5).
 
+import Audits
 import Clearing
 import Governance
 import Ledger

@@ -1,5 +1,6 @@
 // CORRECT-1 to CORRECT-4: a quorum corrects what a custodian has mistyped.
 
+import Audits
 import Clearing
 import Governance
 import Ledger

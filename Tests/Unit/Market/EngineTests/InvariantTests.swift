@@ -1,5 +1,6 @@
 // Each invariant is broken on purpose behind the engine's back, and the check sees it.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

@@ -1,5 +1,6 @@
 // Listing by a calendar and a ladder: rules LIST-1 to LIST-4.
 
+import Audits
 import Clearing
 import Primitives
 import Testing

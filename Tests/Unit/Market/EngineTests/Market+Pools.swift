@@ -1,5 +1,6 @@
 // Drives the port as a private book would, and checks every invariant after each block.
 
+import Audits
 import Clearing
 import Primitives
 import Testing

@@ -1,6 +1,7 @@
 // Changes of the committee at their bounds: what is judged again, what a full table holds, what a block undone leaves, and
 // what a validator may try to stay one.
 
+import Audits
 import Clearing
 import Governance
 import Ledger

@@ -1,5 +1,6 @@
 // Changes of the committee: what each rule allows, and that nothing else is.
 
+import Audits
 import Clearing
 import Governance
 import Ledger

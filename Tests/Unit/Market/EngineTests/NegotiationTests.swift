@@ -1,3 +1,4 @@
+import Audits
 import Clearing
 import Ledger
 import Primitives

@@ -1,5 +1,6 @@
 // Transfers of positions (P1 to P5): what moves, at which price, who must agree, and who may not.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

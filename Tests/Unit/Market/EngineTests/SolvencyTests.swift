@@ -1,5 +1,6 @@
 // Proof of solvency (SOLV-1, SOLV-2, INV-20).
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

@@ -2,6 +2,7 @@
 // NOVATION_MEASURE=1 swift test -c release --filter EngineTests.SpeedTests
 
 import AllocationCounter
+import Audits
 import Clearing
 import Foundation
 import LargeHouses

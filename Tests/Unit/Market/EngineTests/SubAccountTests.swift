@@ -1,5 +1,6 @@
 // Sub-accounts (U1 to U5): who commands them, what they are called, and that one is not another.
 
+import Audits
 import Clearing
 import Ledger
 import Primitives

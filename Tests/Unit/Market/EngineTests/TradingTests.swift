@@ -1,3 +1,4 @@
+import Audits
 import Clearing
 import Primitives
 import Testing

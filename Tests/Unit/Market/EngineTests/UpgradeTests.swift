@@ -1,5 +1,6 @@
 // Versions of the protocol: rules V10 to V13.
 
+import Audits
 import Clearing
 import Governance
 import Ledger

@@ -1,5 +1,6 @@
 // What-if answers against what then happens: a prediction that is not exact is a second rulebook.
 
+import Audits
 import Clearing
 import Pricing
 import Primitives

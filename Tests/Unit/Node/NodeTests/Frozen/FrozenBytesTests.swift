@@ -1,6 +1,7 @@
 // Today's decoders on the bytes that a released executable stored and sent. What the fixtures have to contain is taken from the
 // code's own registries, so nothing that a release had can be missing from them unnoticed.
 
+import Audits
 import Clearing
 import Consensus
 import Execution
