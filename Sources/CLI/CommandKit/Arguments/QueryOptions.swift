@@ -4,8 +4,13 @@ package import ArgumentParser
 package import Client
 package import Platform
 
+/// For a command that shows what no proof covers, such as a margin or a list.
+package typealias QueryOptions = QueryArguments<NoProof>
+/// For a command that shows a record of the state, and so offers `--proof`.
+package typealias RecordQueryOptions = QueryArguments<ProofFlag>
+
 /// How fresh, and with what proof.
-package struct QueryOptions: ParsableArguments {
+package struct QueryArguments<Proof: ProofChoice>: ParsableArguments {
   enum Consistency: String, WordArgument { case linearizable, causal, local, speculative }
 
   @OptionGroup package var socket: SocketOption
@@ -17,7 +22,7 @@ package struct QueryOptions: ParsableArguments {
       """)
   var consistency: Consistency?
   @Option(help: "Require state at this height or later.") var atLeast: UInt64?
-  @Flag(help: "Include a proof where one is available; see `novation verify`.") package var proof = false
+  @OptionGroup package var proof: Proof
   @OptionGroup package var timeout: TimeoutOption
   @OptionGroup package var json: JSONFlag
 
@@ -78,7 +83,7 @@ package struct QueryOptions: ParsableArguments {
     path.with("consistency", (consistency ?? standard).rawValue).with("atLeast", atLeast.map { String($0) })
   }
 
-  private func proven(_ path: RequestPath) -> RequestPath { state(path).with("proof", proof ? "true" : nil) }
+  private func proven(_ path: RequestPath) -> RequestPath { state(path).with("proof", proof.isWanted ? "true" : nil) }
 }
 
 extension NodeAPI {

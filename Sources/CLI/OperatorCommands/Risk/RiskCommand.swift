@@ -45,7 +45,6 @@ struct StressCommand: AsyncParsableCommand {
   @OptionGroup var query: QueryOptions
 
   func validate() throws {
-    if query.proof { throw ValidationError("A stress test is computed on request and has no proof: omit --proof.") }
     guard StressTest.topRange.contains(top) else {
       throw ValidationError("--top is \(top), but must be from 1 to 100.")
     }

@@ -33,7 +33,7 @@ struct PrivateCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "status", abstract: "Show a book's series, seats, totals and last batch.")
     @OptionGroup var book: BookArgument
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
 
     func run() async throws {
       let path = RequestPath("private-books", String(book.number))

@@ -28,15 +28,15 @@ struct AccountQuery: AsyncParsableCommand {
   @Option(help: "Number of accounts to list, from 1 to 1000. (default: 200)") var limit: Int?
   @Option(help: "Continue an earlier listing at the cursor that it printed.") var cursor: String?
   @OptionGroup var refresh: RefreshOptions
-  @OptionGroup var query: QueryOptions
+  @OptionGroup var query: RecordQueryOptions
 
   func validate() throws {
     if account != nil, sort != nil || limit != nil || cursor != nil {
       throw ValidationError("--sort, --limit and --cursor apply to the list: omit the account.")
     }
-    if account == nil, query.proof { throw ValidationError("--proof covers one account: name it.") }
+    if account == nil, query.proof.isWanted { throw ValidationError("--proof covers one account: name it.") }
     if account == nil, refresh.watch { throw ValidationError("--watch shows one account: name it.") }
-    if refresh.watch, query.proof {
+    if refresh.watch, query.proof.isWanted {
       throw ValidationError("Risk is computed on request and has no proof: omit --proof.")
     }
     if let limit, !(1...1_000).contains(limit) {

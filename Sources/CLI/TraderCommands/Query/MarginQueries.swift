@@ -29,10 +29,6 @@ extension QueryCommand {
     @Option(help: "Scenario file, or - for standard input.", completion: .file()) var whatIf: String?
     @OptionGroup var query: QueryOptions
 
-    func validate() throws {
-      if query.proof { throw ValidationError("Margin is computed on request and has no proof: omit --proof.") }
-    }
-
     func run() async throws {
       var question = try whatIf.map(Self.read) ?? WhatIfDocument()
       let moves = try (question.moves ?? []).enumerated().map { try Self.describe($1, at: $0) }
@@ -88,10 +84,6 @@ extension QueryCommand {
       help: "An instrument such as BTC-27MAR26-100000-C, a key name or an account ID.", transform: IDArgument.read)
     var subject: String
     @OptionGroup var query: QueryOptions
-
-    func validate() throws {
-      if query.proof { throw ValidationError("Greeks are computed on request and have no proof: omit --proof.") }
-    }
 
     func run() async throws {
       let keys = KeyLocator(socket: query.socket.socket)

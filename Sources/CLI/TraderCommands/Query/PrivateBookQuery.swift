@@ -14,10 +14,10 @@ struct PrivateBookQuery: AsyncParsableCommand {
   @Argument(help: "Number of the book. (default: all)") var book: UInt8?
   @Option(help: "Show this seat, with its commitments.") var seat: UInt32?
   @Flag(help: "Show the sheet that the next batch is proven against.") var sheet: Bool = false
-  @OptionGroup var query: QueryOptions
+  @OptionGroup var query: RecordQueryOptions
 
   func validate() throws {
-    if book == nil, seat != nil || sheet || query.proof {
+    if book == nil, seat != nil || sheet || query.proof.isWanted {
       throw ValidationError("--seat, --sheet and --proof apply to one book: give its number.")
     }
     if seat != nil, sheet { throw ValidationError("Give either --seat or --sheet.") }

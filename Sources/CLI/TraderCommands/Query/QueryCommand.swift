@@ -28,7 +28,7 @@ struct QueryCommand: AsyncParsableCommand {
     @Option(name: .customLong("instrument"), help: ArgumentHelp("The same, as an option.", valueName: "instrument"))
     var only: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
 
     func validate() throws {
       if instrument != nil, only != nil { throw ValidationError("Give the instrument once.") }
@@ -49,7 +49,7 @@ struct QueryCommand: AsyncParsableCommand {
     @Argument(help: "Order ID, key name or account ID.", transform: IDArgument.read) var subject: String
     @Option(help: "Of an account's orders, show only those in this instrument.") var instrument: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
 
     /// An account ID may have only decimal digits too, but it has 64 of them.
     private var id: UInt64? { subject.count < 64 ? UInt64(subject) : nil }
@@ -79,14 +79,14 @@ struct QueryCommand: AsyncParsableCommand {
     @Argument(help: "Instrument, such as BTC-27MAR26-100000-C, or an underlying. (default: all)") var instrument:
       String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
 
     private var symbol: String? { instrument.flatMap { InstrumentName.isSymbol($0.uppercased()) ? $0 : nil } }
     private var name: String? { symbol == nil ? instrument : nil }
 
     func validate() throws {
       if instrument == "" { throw ValidationError("The instrument name is empty: omit it to list all instruments.") }
-      if name == nil, query.proof { throw ValidationError("--proof covers one instrument: give its name.") }
+      if name == nil, query.proof.isWanted { throw ValidationError("--proof covers one instrument: give its name.") }
       if name != nil, !filter.isEmpty { throw ValidationError("Give either an instrument or filters.") }
       if symbol != nil, filter.underlying != nil { throw ValidationError("Give the underlying once.") }
     }
@@ -105,7 +105,7 @@ struct QueryCommand: AsyncParsableCommand {
     /// With the measures for their underlyings, which a proof does not cover.
     private func show(_ instruments: [InstrumentDocument], of answer: NodeAnswer<some Decodable>) async {
       let symbols = Set(instruments.map(\.underlying))
-      let all = query.proof ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
+      let all = query.proof.isWanted ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
       let measures = all.filter { symbols.contains($0.underlying) }
       let added = measures.documents.isEmpty ? [:] : ["measures": measures.documents]
       query.print(answer, json: { $0.merging(added) }) { _, style in
@@ -117,7 +117,7 @@ struct QueryCommand: AsyncParsableCommand {
   struct Block: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "block", abstract: "Show a block.")
     @Argument(help: "Height, or latest.") var height = HeightArgument.latest
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
     func run() async throws {
       try await query.show(BlockDocument.self, at: RequestPath("blocks", height.text), ChainView.block)
     }
@@ -129,7 +129,7 @@ struct QueryCommand: AsyncParsableCommand {
     @Argument(help: "Height, or latest.") var height = HeightArgument.latest
     @Flag(help: "Include the validators' individual votes, which can be verified with the genesis alone.") var votes =
       false
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
     func run() async throws {
       let path = RequestPath("certificates", height.text).with("votes", votes ? "true" : nil)
       try await query.show(CertificateDocument.self, at: path, ChainView.certificate)
@@ -151,10 +151,12 @@ struct QueryCommand: AsyncParsableCommand {
       discussion:
         "With --proof --json, prints the proof that a custodian verifies before paying; see docs/api-and-proofs.md.")
     @Argument(help: "Withdrawal number. (default: all)") var number: UInt64?
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
 
     func validate() throws {
-      if number == nil, query.proof { throw ValidationError("--proof covers one withdrawal: give its number.") }
+      if number == nil, query.proof.isWanted {
+        throw ValidationError("--proof covers one withdrawal: give its number.")
+      }
     }
 
     func run() async throws {
@@ -207,7 +209,7 @@ struct HeightArgument: ExpressibleByArgument, CustomStringConvertible {
   var defaultValueDescription: String { text }
 }
 
-extension QueryOptions {
+extension QueryArguments {
   /// The account of a key's name or of 64 hexadecimal digits, of its positions and orders those in one instrument if given.
   func account(
     _ name: String, instrument: String? = nil, filter: InstrumentFilterOptions? = nil
@@ -215,7 +217,7 @@ extension QueryOptions {
     let id = try KeyLocator(socket: socket.socket).account(name)
     let path: RequestPath = RequestPath("accounts", id.hex).with("instrument", instrument)
     let answer = try await read(AccountDocument.self, at: filter?.narrow(path) ?? path)
-    if proof {
+    if proof.isWanted {
       try await PinOptions.parse([]).api(socket).requireProof(
         of: answer, account: id, timeout: timeout.timeout.duration)
     }

@@ -18,7 +18,7 @@ struct ReliabilityQuery: AsyncParsableCommand {
       """)
 
   @Argument(help: "Underlying, such as BTC.") var underlying: String
-  @OptionGroup var query: QueryOptions
+  @OptionGroup var query: RecordQueryOptions
 
   func validate() throws {
     if underlying.isEmpty { throw ValidationError("The underlying is empty: give a symbol such as BTC.") }

@@ -11,7 +11,7 @@ struct SealingQuery: AsyncParsableCommand {
     commandName: "sealing", abstract: "Show the key, fee and queue of sealed orders.",
     discussion: "With --proof --json, prints a proof of the key for `novation verify`.")
 
-  @OptionGroup var query: QueryOptions
+  @OptionGroup var query: RecordQueryOptions
 
   func run() async throws { try await query.show(SealingDocument.self, at: RequestPath("sealing"), Self.render) }
 

@@ -31,7 +31,6 @@ extension QueryCommand {
     func validate() throws {
       let most: Int64 = SurvivalEstimate.reactionMax / Duration64.millisecond
       if !(0...most).contains(milliseconds) { throw ValidationError("--reaction must be 0 to \(most) milliseconds.") }
-      if query.proof { throw ValidationError("Survival is computed on request and has no proof: omit --proof.") }
     }
 
     func run() async throws {

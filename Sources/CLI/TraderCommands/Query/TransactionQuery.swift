@@ -13,7 +13,7 @@ struct TransactionQuery: AsyncParsableCommand {
     discussion: "A remote node's receipt is verified. If it is not proven, the outcome is unknown (exit code 4).")
 
   @Argument(help: "Transaction hash (64 hexadecimal digits).", transform: IDArgument.read) var hash: String
-  @OptionGroup var query: QueryOptions
+  @OptionGroup var query: RecordQueryOptions
   @OptionGroup var pin: PinOptions
   @Flag(help: "Take a remote node's word for the receipt.") var noProven: Bool = false
 
@@ -34,14 +34,14 @@ struct TransactionQuery: AsyncParsableCommand {
 
   private func proven(at api: NodeAPI) async throws -> NodeAnswer<ReceiptDocument> {
     var options = query
-    options.proof = true
+    options.proof.isWanted = true
     // An answer that is no receipt is not proven either, so it is not decoded here.
     let claimed: [UInt8]
     do {
       claimed = try await options.read(JSONValue.self, at: path).bytes
     } catch let failure as CommandFailure where failure.code == .failed {
       // A node that lacks only the certificate still has a receipt, and then the outcome is unknown rather than missing.
-      options.proof = false
+      options.proof.isWanted = false
       claimed = try await options.read(JSONValue.self, at: path).bytes
     }
     return try await api.provenReceipt(claimed, of: Digest(hex: hash) ?? .zero, timeout: query.timeout.timeout.duration)

@@ -46,12 +46,6 @@ struct AccountCommand: AsyncParsableCommand {
     @Argument(help: "Key name, address or account ID.") var account: String
     @OptionGroup var query: QueryOptions
 
-    func validate() throws {
-      if query.proof {
-        throw ValidationError("--proof covers one account at a time: use `novation query account alice/1 --proof`.")
-      }
-    }
-
     func run() async throws {
       let main = try await query.account(account)
       var found: [SubAccountList.Entry] = []

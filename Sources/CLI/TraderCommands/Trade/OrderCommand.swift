@@ -274,7 +274,7 @@ struct OrderCommand: AsyncParsableCommand {
     @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
     @Option(help: "Show only this instrument.") var instrument: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
-    @OptionGroup var query: QueryOptions
+    @OptionGroup var query: RecordQueryOptions
 
     func validate() throws {
       if (account == nil) == (key == nil) { throw ValidationError("Give either an account or --key.") }

@@ -585,7 +585,7 @@ extension NetworkTests {
       #expect(!listed.json["triggers"].list.isEmpty && listed.json["proof"] != .null, listed.summary)
       for nothing in [["ticker", future.name], ["oracle"]] {
         let refused = devnet.ask(["query"] + nothing + ["--proof"])
-        #expect(refused.code == 1 && refused.error.contains("this resource has no proof"), refused.summary)
+        #expect(refused.code == 2 && refused.error.contains("--proof"), refused.summary)
       }
       #expect(devnet.ask(["query", "instrument", "--proof"]).code == 2)
       #expect(devnet.ask(["cancel", "--all", "--key", "maker2"]).code == 0)
