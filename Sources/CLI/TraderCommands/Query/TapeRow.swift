@@ -5,20 +5,20 @@ import Client
 import Platform
 
 struct TapeRow {
-  private var time: String = ""
-  private var name: String = ""
-  private var takerSide: String
-  private var price: String = ""
-  private var quantity: String = ""
+  private let time: String
+  private let name: String
+  private let takerSide: String
+  private let price: String
+  private let quantity: String
   private var isLeg: Bool = false
 
-  /// One for a trade, and for a combo's trade one more for each leg. None for another event.
+  /// One for a trade, and for a combo's trade one more for each leg. A negotiated trade has one for each leg and maker.
+  /// None for another event.
   static func rows(of event: ServerSentEvent) -> [TapeRow] {
     switch event.event {
     case "trade": event.document(TradeDocument.self).map { [row($0)] } ?? []
     case "comboTrade": event.document(ComboTradeDocument.self).map { [row($0)] + $0.legs.map(row) } ?? []
-    case "negotiatedTrade":
-      event.document(NegotiatedTradeDocument.self).map { [TapeRow(takerSide: $0.takerSide)] } ?? []
+    case "negotiatedTrade": event.document(NegotiatedTradeDocument.self)?.parts.flatMap(\.trades).map(row) ?? []
     default: []
     }
   }

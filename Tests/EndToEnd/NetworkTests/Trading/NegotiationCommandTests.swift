@@ -59,6 +59,20 @@ extension NetworkTests {
       #expect(trades.json["trades"].list.contains { $0["price"].decimal == Decimal(future.mark + 20) }, trades.summary)
     }
 
+    @Test func theTapeShowsANegotiatedTrade() throws {
+      let watcher = try Program.process(["trades", "--watch", "--count", "1", "--socket", devnet.socket(1)])
+      let output = Pipe()
+      watcher.standardOutput = output
+      try watcher.run()
+      defer { if watcher.isRunning { kill(watcher.processIdentifier, SIGKILL) } }
+      try #require(Moment.wait { devnet.api(1).get("/metrics").body.contains("\nnovation_streams 1\n") })
+      let taken = take([try quote("maker1", "0.4", at: future.mark, "tape.json")])
+      try #require(taken.code == 0, taken.summary)
+      try #require(Moment.wait { !watcher.isRunning })
+      let line = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+      #expect(line.contains("\(future.name)  buy  0.4"), "\(line)")
+    }
+
     @Test func aSubAccountAnswersWithItsOwnMoney() throws {
       for command in [["account", "sub", "open", "7"], ["transfer", "--to", "bob/7", "--amount", "50000"]] {
         let done = devnet.ask(command + ["--key", devnet.keyPath("bob")])
