@@ -10,6 +10,11 @@ extension RemainingOrdersDocument: ReceiptRemark {}
 extension [StopWarningDocument]: ReceiptRemark {}
 
 extension KeyedDecodingContainer {
+  /// A later release may name a further condition, which must not hide the rest of a node's status.
+  func decode(_ type: UnderlyingStatus.Condition.Type, forKey key: Key) throws -> UnderlyingStatus.Condition {
+    UnderlyingStatus.Condition(rawValue: try decode(String.self, forKey: key)) ?? .unknown
+  }
+
   func decodeIfPresent<Remark: ReceiptRemark>(_ type: Remark.Type, forKey key: Key) throws -> Remark? {
     try? decode(type, forKey: key)
   }

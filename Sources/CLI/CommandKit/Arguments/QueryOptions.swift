@@ -66,7 +66,7 @@ package struct QueryArguments<Proof: ProofChoice>: ParsableArguments {
     let style = Terminal.output.style
     Terminal.output.show(render(answer.document, style))
     guard let state = answer.state else { return }
-    Terminal.output.line(style(.dim, "at height \(state.height), \(state.consistency)"))
+    Terminal.output.line(style(.dim, "at height \(state.height), \(printable(state.consistency))"))
   }
 
   package func print<Document>(_ answer: NodeAnswer<Document>, _ render: (Document, Style) -> String) {

@@ -49,12 +49,12 @@ final class ExportSheet<Row> {
   }
 }
 
-/// RFC 4180, with line feeds.
+/// RFC 4180, with line feeds. The cells come from a node, so their control characters are replaced.
 enum CSV {
-  static func line(_ cells: [String]) -> String { cells.map(cell).joined(separator: ",") }
+  static func line(_ cells: [String]) -> String { printable(cells.map(cell).joined(separator: ",")) }
 
   private static func cell(_ text: String) -> String {
-    guard text.contains(where: { ",\"\n\r".contains($0) }) else { return text }
+    guard text.contains(where: { ",\"".contains($0) }) else { return text }
     return "\"" + text.replacing("\"", with: "\"\"") + "\""
   }
 }

@@ -120,7 +120,7 @@ struct FundCommand: AsyncParsableCommand {
     @Flag(name: .customLong("gift"), help: "Give the money away for good.")
     var isMeant: Bool = false
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
-    @OptionGroup var signing: OwnerSigningOptions
+    @OptionGroup var signing: SigningOptions
 
     func validate() throws {
       if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }

@@ -35,7 +35,8 @@ public struct Facts: Sendable {
   public func render(style: Style = Style(isOn: false)) -> String {
     let margin: Int = (lines.map { TextLayout.width(of: $0.name) }.max() ?? 0) + 2
     var text: String = ""
-    for (name, value) in zip(lines.map(\.name), style.isTerminal ? valuesForPeople : lines.map(\.value)) {
+    for (name, value) in zip(lines.map { printable($0.name) }, style.isTerminal ? valuesForPeople : lines.map(\.value))
+    {
       var parts: [String] = Self.lines(of: value.text, width: style.width - margin)
       var indent: Int = margin
       let widest: Int = parts.map { TextLayout.width(of: $0) }.max() ?? 0

@@ -58,6 +58,8 @@ import Testing
     var facts = Facts()
     facts.add("name", "x\u{7}y")
     #expect(facts.render() == "name  x\u{fffd}y\n")
+    facts.add("\u{1b}[2J", "z")
+    #expect(!facts.render().contains("\u{1b}"))
   }
 
   @Test(arguments: [
