@@ -3,8 +3,8 @@
 
 usage: deploy/dev/pricing-tables.py > Sources/Market/Pricing/Tables.swift     (needs mpmath; the output depends on nothing else)
 
-Layouts are described in the output. The digest is FNV-1a over the 64-bit words; a unit test and the node's start-up
-check recompute it, so that a damaged or edited table is noticed before it prices anything.
+Layouts are described in the output. The digest is FNV-1a over the 64-bit words; a unit test
+recomputes it, so that a damaged or edited table is noticed before it is released.
 """
 from mpmath import mp, mpf
 

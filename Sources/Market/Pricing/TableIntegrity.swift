@@ -1,4 +1,4 @@
-// The tables' digest: recomputed by a test and by the node when it starts.
+// The tables' digest: a test recomputes it.
 
 /// Whether the constants compiled into this program are those that the generator wrote.
 public enum PricingTables {
@@ -18,7 +18,7 @@ public enum PricingTables {
     return hash
   }
 
-  /// The start-up check.
+  /// Whether the tables have the generator's digest and sizes.
   public static func areIntact() -> Bool {
     digest() == Tables.expectedDigest && Tables.upperTail.count == Tables.intervals * Tables.rowWords
       && Tables.density.count == Tables.intervals * Tables.rowWords && Tables.logarithm.count == 256
