@@ -1,6 +1,5 @@
 """The parts of `make search-margin` that need neither the solver nor the engine."""
 
-import random
 import sys
 import unittest
 from dataclasses import replace
@@ -9,10 +8,10 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "deploy/dev/margin"))
 
 import margin_markets as markets  # noqa: E402
-from margin_probe import Contract, ContractRisk, Portfolio  # noqa: E402
+from margin_probe import ContractRisk, Portfolio  # noqa: E402
 from margin_program import MarginProgram  # noqa: E402
 
-RISKLESS = ContractRisk(1, 0, [0, 0], [0, 0], [0, 0], long_charge=0, short_charge=0, delta_charge=0)
+RISKLESS = ContractRisk(1, [0, 0], [0, 0], [0, 0], long_charge=0, short_charge=0, delta_charge=0)
 
 
 def margin(risks: list[ContractRisk], portfolio: Portfolio, with_smiles: bool = True) -> float:
@@ -49,11 +48,3 @@ class MarketTests(unittest.TestCase):
         surface = markets.generated_surface()
         surfaces = [surface, *(move.after for move in markets.generated_moves(surface))]
         self.assertEqual(len({repr(each) for each in surfaces}), 1 + 2 * (len(markets.SHAPES) + len(surface.slices)))
-
-    def test_a_random_book_has_no_delta_in_any_expiry(self) -> None:
-        contracts = [Contract(kind, expiry) for expiry in (1, 2) for kind in ("future", "call", "put")]
-        risks = [replace(RISKLESS, delta=delta) for delta in (1, 0.4, -0.3, 1, 0.2, -0.01)]
-        book = markets.hedged_book(contracts, risks, 20, random.Random(1))
-        self.assertEqual(sorted(book), [0, 1, 2, 3, 4])
-        for expiry in (1, 2):
-            self.assertAlmostEqual(sum(book[i] * risks[i].delta for i in book if contracts[i].expiry == expiry), 0)

@@ -194,13 +194,12 @@ extension NetworkTests {
     private static func foreignTransaction(_ devnet: Devnet) -> [UInt8] {
       let path = devnet.folder.path("trap.sock")
       guard let trap = Trap(path: path) else { return [] }
-      let caught = Thread.detached {
-        let terms = #"{"chainId":"\#(String(repeating: "7", count: 64))","underlyings":["BTC","ETH"]}"#
-        return trap.serve(terms)
-      }
+      let genesis = devnet.api(0).get("/v1/genesis")
+      let terms = genesis.body.replacing(genesis.json["chainId"].text, with: String(repeating: "7", count: 64))
+      let caught = Thread.detached { trap.serve(terms) }
       devnet.run([
         "order", "place", "--side", "buy", "--instrument", "BTC-27MAR27", "--quantity", "1", "--price", "1", "--key",
-        devnet.keyPath("alice"), "--socket", path,
+        devnet.keyPath("alice"), "--socket", path, "--no-strict",
       ])
       return caught()
     }
