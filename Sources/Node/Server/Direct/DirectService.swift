@@ -1,9 +1,8 @@
 // Serves submissions and simple reads with callbacks on the socket's loop. The decisions are `APIServer`'s; a
 // submission that leaves the common case is finished by the same asynchronous code that the router calls.
 //
-// Hummingbird's tasks and two thread hops cost more than these requests do. Release 0.1.0, which had only the router and
-// `JSONEncoder`, answered 10,000 local reads a second for each core. Release 0.2.0, whose changes included this path and
-// `DocumentWriter`, answered 78,500 (`make bench`, medians of five runs).
+// Hummingbird's tasks and two thread hops cost more than these requests do. If the router and `JSONEncoder` serve them,
+// `novation bench` gives 42 % fewer single orders and 86 % fewer reads for each core (medians of three alternating rounds).
 
 import APIModel
 import Clearing

@@ -1,8 +1,9 @@
 // Writes market data straight from the engine's values, as `DocumentWriter` does for receipts and accounts. The bytes equal
 // those of the `Codable` documents with sorted keys; `DocumentWriterTests` compares the two.
 //
-// With 50 subscribers, a cancel through an observer took 366 ms at the median in release 0.2.0, and 21 ms in 0.3.0 (the row
-// `venue` of `make bench`). That release brought this writer, but also moved the streams off the replica's loop.
+// With `JSONEncoder` for books and instruments, an observer with 50 subscribers needs 20 % more processor time, and a cancel
+// through it takes 10 % longer (`novation-lab bench venue`, medians of three alternating rounds). Lists of instruments are
+// cached and gain nothing, but each new stream's snapshot of them is written afresh.
 
 public import ClearingModel
 import Platform

@@ -1,12 +1,14 @@
 // HTTP/1.1 over a Unix socket, TCP or TLS. Connections are kept and used again, one request at a time on each; as many are
 // open as requests run at once. Redirects are not followed.
 //
-// This is not AsyncHTTPClient, although the sources of its version 1.37 need no ICU. It lacks what users rely on:
-// - It takes no resolver. SwiftNIO's own runs all lookups of an event loop on one queue, so a venue whose name resolves slowly
-//   would delay the others. See `HostResolver`.
+// This is not AsyncHTTPClient. Its version 1.37 links statically without ICU, but lacks what users rely on:
+// - It leaves the check of the server's name to NIOSSL, and offers no hook to replace it. That check accepts a certificate for
+//   whichever address the socket is connected to: `https://localhost` succeeds with one that names only 127.0.0.1, which curl
+//   refuses. So a forged DNS answer and a certificate for the forger's own address could stand in for a venue or a node. See
+//   `TLSHandshake`.
+// - It takes no resolver of ours. SwiftNIO's runs all lookups of an event loop on one queue, so a venue whose name resolves
+//   slowly would delay the others. See `HostResolver`.
 // - It reaches a proxy only in plain text, and cannot log in to a SOCKS proxy.
-// - It leaves the check of the server's name to NIOSSL, which accepts a certificate for whichever address the socket is
-//   connected to. See `TLSHandshake`.
 
 import APIModel
 import NIOCore
