@@ -84,7 +84,8 @@ notices=$documents/THIRD-PARTY-NOTICES
 [ -e "$notices" ] || refuse "the package has no THIRD-PARTY-NOTICES"
 
 # notices.sh works from the link; this list is independent of it: the manifest's packages and the known system libraries.
-mapfile -t components < <(sed -nE 's|^ *\("[^/"]+/([^"]+)", "[0-9].*|\1|p' Package.swift)
+# Only the tests link Yams.
+mapfile -t components < <(sed -nE 's|^ *\("[^/"]+/([^"]+)", "[0-9].*|\1|p' Package.swift | grep -vx Yams)
 [ ${#components[@]} -gt 0 ] || refuse "found no packages in Package.swift"
 for component in "${components[@]}" swift-atomics swift-collections 'Swift runtime' libsodium lmdb zlib libzstd glibc gcc; do
   grep -q "^  $component" "$documents/copyright" || refuse "copyright does not list $component"
