@@ -180,6 +180,9 @@ public struct ActionDocument: Sendable {
     if notional > 0, !scope.contains(.trade) {
       throw fields.refusal("orderNotional", "limits only orders, and not payments; omit it for this scope")
     }
+    if !underlyings.isEmpty, scope.isDisjoint(with: [.trade, .cancel]) {
+      throw fields.refusal("underlyings", "limits only orders, and not payments; omit it for this scope")
+    }
     return .delegate(
       Delegation(
         key: key, scope: scope, until: until, underlyings: underlyings.sorted(), orderNotional: notional),

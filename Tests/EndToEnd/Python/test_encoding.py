@@ -180,6 +180,7 @@ class InputTests(unittest.TestCase):
             (Transfer("alice", 1), "64 hexadecimal"),
             (Withdraw(1, ""), "destination"),
             (Withdraw(1, " \t"), "destination is blank"),
+            (Withdraw(1, "novation1ses"), "an address on this network"),
             ([Lease(1)], "not list"),
         ]
         for action, message in cases:

@@ -89,6 +89,11 @@ refused "less than 3 hours" script_until '2 hours'
 script_until '1 minute ago' --locked | field address
 equal "$(script_until '4 hours' 2>&1 >/dev/null)" ""
 
+echo "-- so does one that is far away, and one key cannot have both roles"
+refused "over 7 days away" script_until '45 years'
+script_until '8 days' --locked | field address
+refused "same address" novation swap script --hash "$HASH" --claim "$BOB" --refund "$BOB" --refund-at "$UNTIL"
+
 echo "-- the coin claim waits for the whole amount in one confirmed output, and ignores dust"
 new_secret 32
 lock_coins 0.5 0
@@ -132,6 +137,7 @@ new_secret 32
 before=$(cash bob)
 lock_coins 1 1
 novation swap lock --to bob --amount 70 --hash "$HASH" --for 12h --key alice
+refused "is the secret" novation swap lock --to bob --amount 70 --hash "$(cat "$D/secret")" --for 12h --key alice
 python3 -c 'import sys; sys.stdout.buffer.write((input() + "\r\n").encode("utf-16"))' <"$D/secret" >"$D/utf16"
 novation swap claim --payer alice --secret-file "$D/utf16" --amount 70 --group-key "$KEY" --key bob
 equal "$(change "$before" bob)" 70.000000

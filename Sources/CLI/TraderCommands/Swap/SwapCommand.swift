@@ -66,6 +66,7 @@ struct SwapCommand: AsyncParsableCommand {
 
     func run() async throws {
       let recipient: AccountID = try KeyLocator(socket: signing.submit.socket.socket).account(to)
+      if let hash { try await requireNoSecret(hash.value) }
       var locked: Digest = .zero
       try await signing.send(adding: { _ in ReceiptFacts(members: ["hash": locked.hex]) }) { _ in
         // Last of all, so that a wrong key or an unreachable node leaves no file behind.
@@ -74,6 +75,17 @@ struct SwapCommand: AsyncParsableCommand {
         return [.port(lock.request)]
       }
       if !signing.submit.json.json { Terminal.output.line("hash \(locked.hex)") }
+    }
+
+    /// A secret looks like a hash, and a lock would publish it.
+    private func requireNoSecret(_ given: Digest) async throws {
+      let payer = AccountID(try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key))
+      let locks = try await signing.submit.api().swapLocks(of: payer, timeout: signing.duration)
+      let itsHash: Digest = SHA256.hash(given.bytes)
+      guard locks.contains(where: { $0.hash == itsHash }) else { return }
+      throw CommandFailure(
+        .failed, "nothing was signed: the value of --hash is the secret of one of your open locks",
+        hint: "give the hash that the other party has told you; every swap needs a new one")
     }
   }
 

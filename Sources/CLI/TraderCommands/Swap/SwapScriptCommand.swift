@@ -24,7 +24,7 @@ struct SwapScriptCommand: ParsableCommand {
   @Option(help: "Address of the key that claims the coins with the secret.") var claim: KeyAddressArgument
   @Option(help: "Address of the key that takes them back after the deadline.") var refund: KeyAddressArgument
   @Option(help: "The deadline, such as 2026-03-26T09:00:00Z.") var refundAt: TimeArgument
-  @Flag(help: "The coins are locked already: allow a deadline that is near or past, as for a refund.")
+  @Flag(help: "The coins are locked already: allow a deadline that is past, near or far, as for a refund.")
   var locked: Bool = false
   @OptionGroup var json: JSONFlag
 
@@ -32,11 +32,14 @@ struct SwapScriptCommand: ParsableCommand {
     guard claim.value.prefix == refund.value.prefix else {
       throw ValidationError("--claim and --refund are addresses of different chains.")
     }
+    guard claim.value.program != refund.value.program else {
+      throw ValidationError("--claim and --refund are the same address, but each party needs its own.")
+    }
     let seconds: Int64 = refundAt.value / Duration64.second
     guard let lock = CoinLock(hash: hash.value, claim: claim.value, refund: refund.value, refundTime: seconds) else {
       throw ValidationError("--refund-at must be between 1986 and 2105.")
     }
-    if !locked { try requireTimeLeft(until: seconds * Duration64.second) }
+    if !locked { try requireUsual(deadline: seconds * Duration64.second) }
     if json.json {
       let document = Document(
         address: lock.address.description, script: Hex.encode(lock.script), hash: hash.value.hex,
@@ -50,9 +53,15 @@ struct SwapScriptCommand: ParsableCommand {
     Terminal.output.show(facts.render(style: Terminal.output.style))
   }
 
-  /// The coins' payer could take them back before a claim confirms. spend_swap.py has the same three hours.
-  private func requireTimeLeft(until deadline: Timestamp) throws {
+  /// With a near deadline, the coins' payer could take them back before a claim confirms; spend_swap.py has the same three
+  /// hours. A far one outlasts the dollars' lock, whose owner could then take both.
+  private func requireUsual(deadline: Timestamp) throws {
     let now = Clock.wall
+    guard deadline <= now + 7 * Duration64.day else {
+      throw CommandFailure(
+        .failed, "the refund time \(ISO8601.format(deadline)) is over 7 days away, so the dollars' lock may end first",
+        hint: "copy it from `novation swap check`, or add --locked for coins that are locked already")
+    }
     guard deadline < now + 3 * Duration64.hour else { return }
     let state = deadline <= now ? "has passed" : "is less than 3 hours away"
     throw CommandFailure(

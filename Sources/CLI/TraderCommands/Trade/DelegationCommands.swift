@@ -60,6 +60,9 @@ extension KeyCommand {
       if let orderNotional, orderNotional.value > 0, !scope.contains(.trade) {
         throw ValidationError("--order-notional limits only orders, and not payments: omit it for this scope.")
       }
+      if !underlying.isEmpty, !scope.contains(.trade), !scope.contains(.cancel) {
+        throw ValidationError("--underlying limits only orders, and not payments: omit it for this scope.")
+      }
     }
 
     func run() async throws {

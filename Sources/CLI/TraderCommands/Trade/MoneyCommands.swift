@@ -35,6 +35,11 @@ struct TransferCommand: AsyncParsableCommand {
 
   func run() async throws {
     let account = try KeyLocator(socket: signing.submit.socket.socket).account(to)
+    guard !SystemAccount.isReserved(account) else {
+      throw CommandFailure(
+        .failed, "nothing was signed: this account belongs to the house, and never pays back",
+        hint: "to make a gift, use `novation fund insurance` or `novation fund house-capital`")
+    }
     let cash = amount?.value ?? 0
     try await signing.send(clientID: clientId) { terms in
       guard !position.isEmpty else { return [.transfer(to: account, amount: cash)] }
@@ -75,7 +80,18 @@ struct WithdrawCommand: AsyncParsableCommand {
       if destination.isEmpty { throw ValidationError("--destination is empty, but must say where to pay.") }
     }
 
+    /// Whoever names a key has probably typed `withdraw` for `transfer`.
+    private func requireNoKeyName() throws {
+      let keys = KeyLocator(socket: signing.submit.socket.socket)
+      guard KeyFile.isName(destination), (try? keys.load(destination)) != nil else { return }
+      throw CommandFailure(
+        .failed,
+        "nothing was signed: the destination \(printable(destination)) is the name of a key, not a place to pay",
+        hint: "to pay that account, use `novation transfer`; if the custodian knows this name, add --no-strict")
+    }
+
     func run() async throws {
+      if signing.submit.isStrict { try requireNoKeyName() }
       let key = try signing.key.open(socket: signing.submit.socket.socket)
       let facts = ReceiptFacts(note: "its destination is \(printable(destination))")
       try await signing.send(with: key, clientID: clientId, adding: { _ in facts }) { terms in

@@ -19,6 +19,11 @@ public struct WithdrawalRequest: Sendable {
     if destination.allSatisfy(\.isWhitespace) {
       throw CommandFailure(.failed, "the destination is blank, but must say where to pay")
     }
+    if destination.lowercased().hasPrefix("novation1") {
+      throw CommandFailure(
+        .failed, "the destination is an address on this network, but a withdrawal pays outside it",
+        hint: "to pay that account, make a transfer")
+    }
     self.amount = amount
     self.destination = destination
     source = try terms.source(name)

@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Literal, get_args
 
 from ._actions import Action, by_instrument, positive, positive_or_none
-from ._address import account_bytes
+from ._address import account_bytes, starts_as_address
 from ._errors import InvalidInput
 from ._names import Names
 from ._wire import CONTRACTS, DOLLARS, Amount, choice, money, sized, timestamp, unsigned
@@ -51,6 +51,8 @@ class Withdraw(Action):
             raise InvalidInput("destination must be a str of 1 to 128 bytes")
         if self.destination.isspace():
             raise InvalidInput("destination is blank, but must say where to pay")
+        if starts_as_address(self.destination):
+            raise InvalidInput("destination is an address on this network: to pay that account, use Transfer")
         return self._encode_to(self.destination.encode())
 
     def _encode_to(self, destination: bytes) -> bytes:
@@ -93,6 +95,8 @@ class Delegate(Action):
         if not underlyings and self.underlyings is not None:
             raise InvalidInput("underlyings must be a list of at least one symbol; None allows all")
         scope = sum({1 << choice(name, get_args(Scope), "scope")[0] for name in self.scope})
+        if underlyings and not {"trade", "cancel"} & set(self.scope):
+            raise InvalidInput("underlyings limits only orders, and not payments: omit it for this scope")
         terms = (
             account_bytes(self.key, "key")
             + bytes([scope])

@@ -19,8 +19,12 @@ def address(account: str) -> str:
     return with_checksum(_PREFIX, _spell(number, _ID_DIGITS))
 
 
+def starts_as_address(text: str) -> bool:
+    return text.lower().startswith(_PREFIX + "1")
+
+
 def resembles_address(text: str) -> bool:
-    return len(text) == _LENGTH or text.lower().startswith(_PREFIX + "1")
+    return len(text) == _LENGTH or starts_as_address(text)
 
 
 def account_bytes(text: str, name: str) -> bytes:

@@ -66,6 +66,10 @@ extension NetworkTests {
         ("swap lock --to bob --amount 100 --hash \(hex) --for 24d --key alice", "over 7d"),
         ("swap lock --to bob --amount 100 --hash \(hex) --for 48s --key alice", "--for is under 1h"),
         ("withdraw --amount 10 --destination \t --key alice", "destination is blank"),
+        ("withdraw --amount 10 --destination bob --key alice", "is the name of a key"),
+        ("withdraw --amount 10 --destination \(bot) --key alice", "an address on this network"),
+        ("transfer --to \(String(repeating: "0", count: 63))3 --amount 10 --key alice", "belongs to the house"),
+        ("key delegate bob --scope transfer --underlying ETH --for 1d --key alice", "limits only orders"),
         (
           "order place --side buy --instrument BTC-27MAR26 --quantity 1 --price 100 --stop 95 --take-profit 110 --key alice",
           "add --oto"
@@ -84,6 +88,11 @@ extension NetworkTests {
       for (action, words) in [
         (#"{"type": "attest", "number": 1, "account": "\#(hex)", "amount": "500"}"#, "no checksum"),
         (#"{"type": "withdraw", "amount": "1", "destination": "  "}"#, "destination is blank"),
+        (#"{"type": "withdraw", "amount": "1", "destination": "\#(bot)"}"#, "an address on this network"),
+        (
+          #"{"type": "delegate", "key": "\#(bot)", "scope": ["withdraw"], "until": 9, "underlyings": ["BTC"]}"#,
+          "limits only orders"
+        ),
         (#"{"type": "transfer", "to": "\#(bot)", "amount": "1", "amount": "1000"}"#, "duplicate key \"amount\""),
       ] {
         let refused = devnet.ask(["submit", "-", "--key", "custodian"], input: #"{"actions": [\#(action)]}"#)
