@@ -1,7 +1,7 @@
 // What must hold after every block (section 3.5 of the clearing rules). Each part checks its own tables, in other ways
 // than it uses to keep them. Tests/Lab/Audits has the checks that need only what the engine shows.
 
-package import Primitives
+public import Primitives
 
 extension ClearingHouse {
   /// The invariants that are sums over accounts and positions (INV-1 to 3, 5, 15 to 17 and 26): cheap enough for every node to look at
@@ -16,13 +16,13 @@ extension ClearingHouse {
   }
 
   /// The invariants of margin (INV-4, 9, 12 and 22). Mutating because it may bring the risk arrays up to date.
-  package mutating func checkMargins() -> [Violation] {
+  public mutating func checkMargins() -> [Violation] {
     let ofCaches = market.portfolios.faults().map(Violation.init)
     return ofCaches + defaults.checkDebtors(trading: trading, in: &market)
   }
 
   /// For the audit of withdrawals (INV-17). Mutating because it may bring the risk arrays up to date.
-  package mutating func lacksInitialMargin(_ id: AccountID) -> Bool {
+  public mutating func lacksInitialMargin(_ id: AccountID) -> Bool {
     guard let account = market.portfolios.find(id) else { return false }
     return market.portfolios.requirement(account).base.excess < 0
   }

@@ -4,7 +4,7 @@
 // "has never signed" needs a record of its own, which lasts from the deposit that opens an account until its first signature.
 
 public import Ledger
-package import MarketState
+public import MarketState
 public import Primitives
 import Wire
 
@@ -31,7 +31,7 @@ public struct DepositReversals: StateTables {
 
   /// Whether a reference that has been used may book this: the reversal of its credit, or after that a different credit. The
   /// same credit again is taken for a late retry.
-  package func permits(_ booking: Deposit) -> Bool {
+  public func permits(_ booking: Deposit) -> Bool {
     guard booking.amount < 0 else {
       guard let former = tables.reversed[DepositKey(booking.reference)] else { return false }
       return former.account != booking.account || former.amount != booking.amount

@@ -8,7 +8,7 @@
 
 import Ledger
 public import MarketState
-package import Primitives
+public import Primitives
 
 /// The times between which a withdrawal may be paid.
 struct PaymentPeriod {
@@ -18,7 +18,7 @@ struct PaymentPeriod {
 
 extension Custody {
   /// The network's totals are kept like an owner's, under the id of the house's withdrawals account.
-  package static var networkID: AccountID { SystemAccount.withdrawals.id }
+  public static var networkID: AccountID { SystemAccount.withdrawals.id }
 
   /// Checks a request against the limits, and counts it towards them. Nothing has changed when this throws.
   mutating func admitWithdrawal(of amount: Amount, by owner: AccountID, in market: MarketState) throws(Rejection)

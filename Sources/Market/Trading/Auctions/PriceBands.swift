@@ -8,8 +8,8 @@
 // to 2,500.
 
 import Ledger
-package import MarketState
-package import Primitives
+public import MarketState
+public import Primitives
 
 /// The parameters of one range. Zero turns a parameter off.
 private struct BandParameters {
@@ -31,7 +31,7 @@ private struct BandParameters {
 
 extension TradingRules {
   var hasLimit: Bool { limitOfMark > 0 || limitOfIndex > 0 || limitOfVolatility > 0 }
-  package var hasBand: Bool { bandOfMark > 0 || bandOfIndex > 0 || bandOfVolatility > 0 }
+  public var hasBand: Bool { bandOfMark > 0 || bandOfIndex > 0 || bandOfVolatility > 0 }
 
   fileprivate var orderLimit: BandParameters {
     BandParameters(ofMarkPpm: limitOfMark, ofIndexPpm: limitOfIndex, ofVolatilityPpm: limitOfVolatility)
@@ -44,14 +44,14 @@ extension TradingRules {
 
 extension Trading {
   /// The prices at which the book may trade (B2).
-  package func tradeBand(_ number: InstrumentIndex, in market: MarketState) -> ClosedRange<Price> {
+  public func tradeBand(_ number: InstrumentIndex, in market: MarketState) -> ClosedRange<Price> {
     let bounds = bounds(of: number, market.terms.trading.tradingBand, in: market)
     return max(0, bounds.low)...bounds.high
   }
 
   /// How far from the mark a forced sale may trade. A forced sale has a price limit of its own, so an option's narrow
   /// band never holds it to less than the general width (STOP-5, BAND-1).
-  package func forcedSaleWidth(_ number: InstrumentIndex, in market: MarketState) -> Price {
+  public func forcedSaleWidth(_ number: InstrumentIndex, in market: MarketState) -> Price {
     guard market.terms.trading.hasBand else { return Limits.maxPrice }
     let mark = market.marks[number].price ?? 0
     let upperWidth = tradeBand(number, in: market).upperBound - mark

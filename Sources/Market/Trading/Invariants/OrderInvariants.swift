@@ -2,7 +2,7 @@
 
 import Ledger
 public import MarketState
-package import Primitives
+public import Primitives
 
 extension Trading {
   /// Checks that the books and the portfolios hold exactly the orders of the table, that each level adds up, and that no
@@ -29,7 +29,7 @@ extension Trading {
   }
 
   /// An order that still rests although it should have traded before the trade's maker.
-  package func orderPassedOver(
+  public func orderPassedOver(
     by trade: TradeEvent, makerPrice: Price, _ number: InstrumentIndex, in market: MarketState
   ) -> OrderID? {
     for level in orderBooks[number, trade.takerSide.opposite].levels.reversed() {

@@ -2,14 +2,14 @@
 
 import Ledger
 public import MarketState
-package import Primitives
+public import Primitives
 
 extension Trading {
   /// Whether an order's time in force has run out. An order that is good till a time ends at that time. One that is
   /// good till a height lasts through the whole of that block.
   ///
   /// - Parameter height: The height to judge it at, if that is not the engine's.
-  package func hasEnded(_ timeInForce: TimeInForce, _ goodTill: Int64, at height: Height? = nil, in market: MarketState)
+  public func hasEnded(_ timeInForce: TimeInForce, _ goodTill: Int64, at height: Height? = nil, in market: MarketState)
     -> Bool
   {
     switch timeInForce {
