@@ -36,9 +36,11 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case waitingWithdrawalEscapes, graceDelaysCure, raiseLimitsOffer, pendingSmileTraded, withdrawableIgnoresAllowance
   // The outcomes of whole runs.
   case smileShapesIgnored, smileNoticeSkipped, gapSlackWithoutFee, feeCountsAsGapDebt, noRoomToCloseOneSide
-  case lostHedgeUnrepaired, repairTradesDoubtedOptions, basisUnbounded
+  case lostHedgeUnrepaired, repairTradesDoubtedOptions, basisUnbounded, closingOnUnusablePrice
   // Exits and amendments.
   case restingOrdersBlockExit, unfilledStopVanishes, amendedTotalIgnoresFills
+  case exitOutlivesPosition, targetChasesMark, attemptCancelsPartner, triggeredOrderRestsThroughMark
+  case anyKeyRenewsLease, leaseTakesStop
   // Carried surfaces.
   case surfaceNotCarried, doubtedSurfaceCarried, carriedSurfaceNeedsNoReserve, carriedSurfaceNeverOverdue
   case carriedOptionTornUpEarly
@@ -125,7 +127,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case portWorkUncharged, blockedBookClockRuns
   // Custody and delegated keys.
   case delayedWithdrawalPaid, signedAccountReversed, revokedKeyKeepsStops
-  case correctionRepeatable, correctionTakesMargin
+  case correctionRepeatable, correctionTakesMargin, largeDepositCreditedAtOnce
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
   case unpaidDebitForgiven, heldWithdrawalPaysDebtor

@@ -7,7 +7,7 @@
 public typealias ProtocolVersion = UInt32
 
 /// The newest version that this program runs. It runs all earlier ones as well.
-public let newestProtocolVersion: ProtocolVersion = 6
+public let newestProtocolVersion: ProtocolVersion = 7
 
 /// The behaviour of one protocol version.
 @frozen public struct ProtocolRules: Hashable, Sendable {
@@ -130,6 +130,14 @@ public let newestProtocolVersion: ProtocolVersion = 6
   @inlinable public var correctsBookings: Bool { includes(5) }
   /// KEY-2: the state knows which delegated key an order is from.
   @inlinable public var recordsOrderSigners: Bool { includes(4) }
+  /// REDUCE-2 to REDUCE-6: a stop or take-profit guards a position, stays until it has traded, and ends with that position.
+  @inlinable public var guardsPositions: Bool { includes(7) }
+  /// Q3: a dead man's switch belongs to the key that set it, and cancels only that key's orders.
+  @inlinable public var leasesBelongToKeys: Bool { includes(7) }
+  /// AMEND-2: an amendment changes only what it names, and can name a trigger.
+  @inlinable public var amendsNamedTerms: Bool { includes(7) }
+  /// CUSTODY-12: deposits above a daily amount wait, so that a quorum can stop them.
+  @inlinable public var delaysLargeDeposits: Bool { includes(7) }
 
   // MARK: Risk
 
@@ -182,6 +190,13 @@ public let newestProtocolVersion: ProtocolVersion = 6
   @inlinable public var doubtsPricesOnRequest: Bool { includes(6) }
   /// AMEND-1: an amendment can give an order's new total.
   @inlinable public var amendsToTotal: Bool { includes(6) }
+
+  /// Rule 19: nothing trades on an index that is stale or in doubt, so no gain has to be set aside for such trades.
+  @inlinable public var tradesOnlyOnUsablePrices: Bool { includes(7) }
+  /// BASIS-1: a forward follows the index through a gap, whatever forward the feeders report.
+  @inlinable public var forwardsFollowGaps: Bool { includes(7) }
+  /// CORRECT-3: a correction judges an account by its last marks, even if they are old.
+  @inlinable public var correctsAtLastMarks: Bool { includes(7) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }
