@@ -52,7 +52,7 @@ run_pip() {
 }
 
 # The releases whose nodes can talk to this checkout's, oldest first, and the commits of all releases.
-releases=(0.5.0 0.6.0)
+releases=(0.6.0)
 declare -A release_commits=([0.1.0]=4c00b31 [0.2.0]=4827e534 [0.3.0]=cccfc48a [0.4.0]=92da2e68 [0.5.0]=6aecf24b [0.6.0]=4c54f02d)
 
 # choose_release VERSION sets `release` to its commit, and `release_cache` to where release.sh keeps its executable.

@@ -39,6 +39,17 @@ UPGRADE_STEPS: tuple[UpgradeStep, ...] = (
         new="--amount 20000 --gift --key bob\nnovation fund house-capital --amount 5000 --gift",
         announcement="--gift",
     ),
+    # The rehearsal goes from version 6 to 7, because a node that claims version 5 cannot talk to this release's.
+    *(
+        UpgradeStep("docs/upgrades.md", old=old, new=new, announcement="--claimed-version")
+        for old, new in (
+            ("--protocol-version 5", "--protocol-version 6"),
+            ("--claimed-version 6", "--claimed-version 7"),
+            ("--claimed-version 5", "--claimed-version 6"),
+            ("propose upgrade 6", "propose upgrade 7"),
+            ("^protocol *version 6", "^protocol *version 7"),
+        )
+    ),
     # No test here runs the next two examples.
     UpgradeStep(
         "docs/running-a-node.md",

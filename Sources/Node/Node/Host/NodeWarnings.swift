@@ -115,9 +115,11 @@ public enum NodeWarnings {
 
   /// Only test networks may stay on rules that let traders take the house's money.
   public static func unsafeRules(_ rules: ProtocolRules, network: String) -> String? {
-    guard network != "test", !rules.marginsSmileShapes else { return nil }
+    guard network != "test", !rules.tradesOnlyOnUsablePrices else { return nil }
     let reason =
-      if rules.protectsBystanders {
+      if rules.marginsSmileShapes {
+        "a trader can drain the funds while a price is in doubt, and a take-profit can sell far below the mark"
+      } else if rules.protectsBystanders {
         "a trader can exceed the gap allowance for free, and margin misses the loss when a smile bends"
       } else if rules.hasOneSolvencyCheck {
         "a trader with several underlyings can exceed the gap allowance, and a default can ruin a hedged account"
@@ -127,7 +129,7 @@ public enum NodeWarnings {
         "margin misses losses between scenarios, and a defaulter can collect the insurance fund"
       }
     return
-      "this network should upgrade to protocol version 6: under version \(rules.version), \(reason) (see docs/upgrades.md)"
+      "this network should upgrade to protocol version 7: under version \(rules.version), \(reason) (see docs/upgrades.md)"
   }
 
   /// Only test networks may run on an unoptimised executable.

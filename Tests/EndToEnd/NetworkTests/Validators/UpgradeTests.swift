@@ -43,11 +43,11 @@ extension NetworkTests {
       kill(number, SIGTERM)
       #expect(Moment.wait { !Devnet.isAlive(number) })
       let arguments = ["--config", "\(directory)/node3/novation.toml"]
-      let old = Program.run(["start", "--check", "--claimed-version", "5"] + arguments, home: folder.directory)
+      let old = Program.run(["start", "--check", "--claimed-version", "6"] + arguments, home: folder.directory)
       #expect(
-        old.code == 0 && old.output.contains("but block \(from) and those after it follow version 6"), old.summary)
+        old.code == 0 && old.output.contains("but block \(from) and those after it follow version 7"), old.summary)
       let new = Program.run(["start", "--check"] + arguments, home: folder.directory)
-      #expect(new.code == 0 && !new.output.contains("version 6"), new.summary)
+      #expect(new.code == 0 && !new.output.contains("version 7"), new.summary)
       #expect(Program.run(["devnet", "restart", "--dir", directory, "--node", "3"], home: folder.directory).code == 0)
     }
 
@@ -65,14 +65,14 @@ extension NetworkTests {
         switch place {
         case 1:
           let isKnown = Moment.wait {
-            api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [6, 6, 6, 5]
+            api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [7, 7, 7, 6]
           }
           #expect(isKnown, result.summary)
         case 2:
           from = api(0).status["upgrade"]["from"].integer
-          #expect(from > 0 && result.output.contains("upgrade to protocol version 6"), result.summary)
+          #expect(from > 0 && result.output.contains("upgrade to protocol version 7"), result.summary)
           #expect(result.output.contains("at block \(from)"), result.summary)
-          #expect(warns(3, "this program runs version 5 at most"), result.summary)
+          #expect(warns(3, "this program runs version 6 at most"), result.summary)
           #expect(warns(0, "which activates at block \(from): node3"), result.summary)
           let metrics = try [0, 3].map { try Exposition(api($0).get("/metrics").body).value("novation_outdated") }
           #expect(metrics == [0, 1])
@@ -80,14 +80,14 @@ extension NetworkTests {
           #expect(try BlockProducer(directory: directory).reaches(from - 10), logs())
         case 3:
           let check = Program.run(
-            ["start", "--check", "--claimed-version", "5", "--config", "\(directory)/node3/novation.toml"],
+            ["start", "--check", "--claimed-version", "6", "--config", "\(directory)/node3/novation.toml"],
             home: folder.directory)
           #expect(check.code == 1 && check.error.contains("install a newer novation"), check.summary)
-          #expect(log(3).contains("block \(from) and those after it follow version 6"), logs())
-          #expect(api(0).status["protocolVersion"].integer == 6 && api(0).height >= from)
+          #expect(log(3).contains("block \(from) and those after it follow version 7"), logs())
+          #expect(api(0).status["protocolVersion"].integer == 7 && api(0).height >= from)
           #expect(api(0).status["upgrade"] == .null)
-          // MARGIN-9: some margins rise, so a notice begins.
-          #expect(!api(0).status["marginNoticeEnd"].text.isEmpty)
+          // No margin rises, so no notice begins.
+          #expect(api(0).status["marginNoticeEnd"].text.isEmpty)
         case 5:
           let isSet = Moment.wait {
             api(3).get("/v1/parameters").json["parameters"].list.contains {
@@ -112,7 +112,7 @@ extension NetworkTests {
       // The former program does not touch what the new one wrote.
       Program.run(["devnet", "down", "--dir", directory], home: folder.directory)
       let former = Program.run(
-        ["start", "--claimed-version", "5", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
+        ["start", "--claimed-version", "6", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
       #expect(former.code != 0 && former.error.contains("install a newer novation"), former.summary)
     }
   }

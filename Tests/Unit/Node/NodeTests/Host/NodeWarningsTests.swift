@@ -98,9 +98,10 @@ import Wire
     let warning = NodeWarnings.unsafeRules(rules, network: "main")
     let reasons: [ProtocolVersion: String] = [
       3: "a trader can evade margin", 4: "a trader with several", 5: "a trader can exceed",
+      6: "a trader can drain",
     ]
     let reason = reasons[version] ?? "margin misses"
-    #expect(warning?.contains("under version \(version), \(reason)") == (version < 6 ? true : nil))
+    #expect(warning?.contains("under version \(version), \(reason)") == (version < 7 ? true : nil))
     #expect(NodeWarnings.unsafeRules(rules, network: "test") == nil)
   }
 }
