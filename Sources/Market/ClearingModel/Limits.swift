@@ -79,6 +79,8 @@ public enum Limits {
   public static let maxPendingWithdrawals = 100_000
   /// CUSTODY-5: of all accounts of one owner.
   public static let maxWithdrawalsOfOwner: UInt32 = 16
+  /// Deposits that wait for their credit. Another that would have to wait is refused (CUSTODY-13).
+  public static let maxWaitingDeposits = 1_024
   /// CUSTODY-2: how long a validator's word about money elsewhere counts. Real time.
   public static let attestationLifetime: Timestamp = 24 * Duration64.hour
   /// Highest number of a sub-account.

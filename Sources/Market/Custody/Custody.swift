@@ -6,7 +6,8 @@
 //
 // Terms
 // - A *source* is a place where money is kept, such as a bank account. Validators *attest* what happened there, and the engine
-//   books it once a quorum agrees. In a market without sources one key, the *custodian*, books alone.
+//   books it once a quorum agrees. In a market without sources one key, the *custodian*, books alone. Its deposits *wait*
+//   beyond a daily allowance, so that a quorum can stop them.
 // - A withdrawal is *open* from its request until it is *closed*, as paid or as returned. It is *authorised* from the time at
 //   which it may be paid. Until then it *waits*, and its account can cancel it.
 // - A chain that is *resumed* from an older state has forgotten withdrawals that a source may already have paid. The *payout
@@ -15,7 +16,8 @@
 // - A quorum can *correct* a mistyped booking. An account that cannot give the money back owes the same kind of debt.
 //
 // What it may touch
-// - It alone writes the tables of attestations, sources, booked deposits, open withdrawals, daily outflows and solvency.
+// - It alone writes the tables of attestations, sources, booked and waiting deposits, open withdrawals, daily outflows and
+//   solvency.
 // - In `MarketState` it moves cash, opens accounts, emits events, counts deposits and withdrawals, and books payout debts. A
 //   resumption also moves the counters ahead, so that no number of the dropped blocks is used again. It reads the terms, the
 //   validators, margins and the standing of prices, and never changes a position or a price.
@@ -52,15 +54,18 @@ public struct Custody: StateTables {
     public internal(set) var sources: Table<SourceKey, SourceRecord> = Table(id: TableID(51))
     /// The open withdrawals and the day's total of each owner, and of the whole network.
     public internal(set) var outflows: Table<AccountKey, OutflowRecord> = Table(id: TableID(52))
-    public internal(set) var instantOutflow: Table<SingletonKey, InstantOutflowRecord> = Table(
+    public internal(set) var instantOutflow: Table<SingletonKey, LeakyBucket> = Table(
       id: TableID(58), limit: 1, since: 2)
     /// Tables 115 and 116.
     public internal(set) var reversals: DepositReversals = DepositReversals()
+    /// Tables 158 and 159.
+    public internal(set) var delays: DepositDelays = DepositDelays()
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(&deposits), visitor.list(&withdrawals), visitor.list(busy: &solvency), visitor.list(&attestations),
-        visitor.list(&sources), visitor.list(&outflows), visitor.list(&instantOutflow), visitor.list(&reversals)
+        visitor.list(&sources), visitor.list(&outflows), visitor.list(&instantOutflow), visitor.list(&reversals),
+        visitor.list(&delays)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }

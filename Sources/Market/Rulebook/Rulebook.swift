@@ -68,7 +68,9 @@ public struct Rulebook: StateTables {
     self.genesis = genesis
     self.chain = chain
     terms = MarketTerms(genesis)
-    governance = ValidatorGovernance(initialParameters: parameters)
+    // The first value of a parameter counts, so the genesis comes before the defaults.
+    let defaults = genesis.network == "test" ? Parameter.testNetworkValues : []
+    governance = ValidatorGovernance(initialParameters: parameters + defaults)
   }
 
   public mutating func list(_ visitor: inout some TableVisitor) {

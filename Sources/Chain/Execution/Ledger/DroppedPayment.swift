@@ -5,8 +5,8 @@ public import Primitives
 
 public struct DroppedPayment: Hashable, Sendable {
   public let height: Height
-  /// `deposit`, `depositReversed`, `withdrawalRequested`, `withdrawalPayable`, `withdrawalPaid`, `withdrawalReturned`, or the name
-  /// of an event of swaps, links or shards.
+  /// `deposit`, `depositReversed`, `depositWaiting`, `depositStopped`, `withdrawalRequested`, `withdrawalPayable`,
+  /// `withdrawalPaid`, `withdrawalReturned`, or the name of an event of swaps, links or shards.
   public let kind: String
   /// A deposit's reference, a withdrawal's number, or the event's subject and number.
   public let subject: String
@@ -22,6 +22,10 @@ extension DroppedPayment {
     case .deposit(let id, let sum, let reference):
       (kind, subject, account, amount) = (
         sum < 0 ? "depositReversed" : "deposit", reference.hex, id, Amount(clamping: sum.magnitude)
+      )
+    case .depositWaiting(let id, let sum, let reference, _):
+      (kind, subject, account, amount) = (
+        sum < 0 ? "depositStopped" : "depositWaiting", reference.hex, id, Amount(clamping: sum.magnitude)
       )
     case .withdrawalRequested(let number, let id, let sum):
       (kind, subject, account, amount) = ("withdrawalRequested", "\(number)", id, sum)

@@ -24,6 +24,8 @@ extension ClearingHouse {
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
     advanceOutageAddOns(ledBy: input.leader)
     correctBookings()
+    // After the corrections, so that a quorum can stop a deposit until the last block of its wait (CUSTODY-13).
+    custody.creditDueDeposits(in: &market)
   }
 
   /// Moves each underlying's outage add-on along its schedule. This comes after governance, so that the rules, the validators

@@ -121,6 +121,11 @@ extension EventKind: WireCodable {
       writer.write(account)
       writer.write(amount)
       writer.write(reference)
+    case .depositWaiting(let account, let amount, let reference, let due):
+      writer.write(account)
+      writer.write(amount)
+      writer.write(reference)
+      writer.write(due)
     case .withdrawalRequested(let number, let account, let amount):
       writer.write(number)
       writer.write(account)
@@ -279,6 +284,10 @@ extension EventKind: WireCodable {
     case .deposit:
       self = .deposit(
         account: try reader.readBytes32(), amount: try reader.read(), reference: try reader.readBytes32())
+    case .depositWaiting:
+      self = .depositWaiting(
+        account: try reader.readBytes32(), amount: try reader.read(), reference: try reader.readBytes32(),
+        due: try reader.read())
     case .withdrawalRequested:
       self = .withdrawalRequested(
         number: try reader.read(), account: try reader.readBytes32(), amount: try reader.read())

@@ -57,6 +57,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case settlementSpread = 55
   case validatorChange = 56
   case measure = 60
+  case depositWaiting = 73
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -73,6 +74,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
     case .settlementSpread, .measure: 4
     case .validatorChange: 5
     case .triggerRetrying: 6
+    case .depositWaiting: 7
     }
   }
 }
@@ -82,6 +84,7 @@ extension EventKind {
     switch self {
     case .accountOpened: .accountOpened
     case .deposit: .deposit
+    case .depositWaiting: .depositWaiting
     case .withdrawalRequested: .withdrawalRequested
     case .withdrawalClosed: .withdrawalClosed
     case .transfer: .transfer

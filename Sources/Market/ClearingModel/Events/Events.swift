@@ -156,6 +156,9 @@ public struct LiquidationEvent: Hashable, Sendable {
 public enum EventKind: Hashable, Sendable {
   case accountOpened(AccountID)
   case deposit(account: AccountID, amount: Amount, reference: Digest)
+  /// CUSTODY-13: a deposit is booked, and its `deposit` event follows from `due` on, real time. With a negative amount, it was
+  /// stopped instead. No cash moves in either case.
+  case depositWaiting(account: AccountID, amount: Amount, reference: Digest, due: Timestamp)
   case withdrawalRequested(number: UInt64, account: AccountID, amount: Amount)
   case withdrawalClosed(number: UInt64, account: AccountID, amount: Amount, paid: Bool)
   case transfer(from: AccountID, to: AccountID, amount: Amount)

@@ -49,6 +49,9 @@ public struct DepositReversals: StateTables {
     tables.unclaimed.update(AccountKey(account)) { $0.credits.removeAll { $0.reference == reference } }
   }
 
+  /// Ends the reference's opening for another deposit, because one has taken the place of the reversed one.
+  mutating func close(_ reference: Digest) { tables.reversed.remove(DepositKey(reference)) }
+
   mutating func noteOpening(of account: AccountID, at height: Height) {
     tables.unclaimed.put(UnclaimedRecord(opened: height), for: AccountKey(account))
   }
@@ -56,14 +59,13 @@ public struct DepositReversals: StateTables {
   /// Notes a credit, a permitted reversal, or the amount 0 that closes a number.
   mutating func note(_ booking: Deposit, at height: Height) {
     let account = AccountKey(booking.account)
-    let reference = DepositKey(booking.reference)
     if booking.amount < 0 {
       forgetCredit(booking.reference, of: booking.account)
       let former = DepositRecord(account: booking.account, amount: -booking.amount, height: height)
-      tables.reversed.put(former, for: reference)
+      tables.reversed.put(former, for: DepositKey(booking.reference))
       return
     }
-    tables.reversed.remove(reference)
+    close(booking.reference)
     guard booking.amount > 0 else { return }
     tables.unclaimed.update(account) { $0.add(booking) }
   }

@@ -9,11 +9,15 @@ public import Primitives
 
 extension Custody {
   /// Books money that the lone custodian has received elsewhere. A reference counts once (rule 2), except that a negative
-  /// amount reverses its credit and opens it again (CUSTODY-11).
+  /// amount reverses its credit and opens it again (CUSTODY-11). What exceeds the daily allowance waits (CUSTODY-13).
   public mutating func deposit(
     _ deposit: Deposit, defaults: DefaultManagement, in market: inout MarketState
   ) throws(Rejection) {
     let key = DepositKey(deposit.reference)
+    if let waiting = tables.delays[deposit.reference] {
+      try reverseWaiting(deposit, waiting, in: &market)
+      return
+    }
     if tables.deposits.contains(key) {
       guard tables.reversals.permits(deposit) else { throw Rejection(.duplicateReference) }
       if deposit.amount < 0 {
@@ -21,7 +25,12 @@ extension Custody {
         return
       }
     }
-    try receive(deposit.amount, for: deposit.account, reference: deposit.reference, in: &market)
+    if tables.delays.delays(deposit.amount, in: market) {
+      try delay(deposit, in: &market)
+    } else {
+      try receive(deposit.amount, for: deposit.account, reference: deposit.reference, in: &market)
+      tables.delays.countInstant(deposit.amount, in: market)
+    }
     let record = DepositRecord(account: deposit.account, amount: deposit.amount, height: market.height)
     tables.deposits.put(record, for: key)
   }
@@ -31,18 +40,22 @@ extension Custody {
   public mutating func receive(
     _ amount: Amount, for id: AccountID, reference: Digest, in market: inout MarketState
   ) throws(Rejection) {
-    guard amount > 0, amount <= Limits.maxTransfer, !SystemAccount.isReserved(id),
-      let total = market.totals.deposits.adding(amount), total <= Limits.maxDeposits
-    else { throw Rejection(.badAmount) }
+    try Self.requireCreditable(amount, for: id, in: market)
     let existing = market.portfolios.find(id)
-    if let existing, !market.portfolios.hasRoom(existing) { throw Rejection(.badAmount) }
-
     let account = try market.admitAccount(id)
     market.portfolios.move(amount, from: .external, to: account)
     market.log.countDeposit(amount)
     if existing == nil { markUnclaimed(id, in: market) }
     tables.reversals.note(Deposit(account: id, amount: amount, reference: reference), at: market.height)
     market.emit(.deposit(account: id, amount: amount, reference: reference))
+  }
+
+  /// Throws unless the amount is positive, the account is a trader's, and no balance or total would exceed its limit.
+  static func requireCreditable(_ amount: Amount, for id: AccountID, in market: MarketState) throws(Rejection) {
+    guard amount > 0, amount <= Limits.maxTransfer, !SystemAccount.isReserved(id),
+      let total = market.totals.deposits.adding(amount), total <= Limits.maxDeposits
+    else { throw Rejection(.badAmount) }
+    if let account = market.portfolios.find(id), !market.portfolios.hasRoom(account) { throw Rejection(.badAmount) }
   }
 
   /// An account that a deposit has opened may be a mistyped address, so its deposits can be reversed until somebody claims

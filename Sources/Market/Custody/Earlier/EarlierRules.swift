@@ -9,6 +9,7 @@
 // - Before version 4 no deposit can be reversed (CUSTODY-11), and a debit that an account cannot pay is forgiven (RESUME-7).
 // - Before version 5 attested deposits leave no record, so they cannot be corrected (CORRECT-1). A debtor's withdrawals are
 //   authorised like any other, so a hold that ended under version 4 can have left a debtor with a waiting one (RESUME-10).
+// - Before version 7 a lone custodian credits any amount at once (CUSTODY-13).
 
 import MarketState
 import Primitives

@@ -60,10 +60,11 @@ extension Custody {
   }
 
   /// Nobody can cancel a withdrawal during an outage, so that time counts neither towards a delay nor towards refilling the
-  /// instant allowance (PERIOD-3).
+  /// instant allowance. The same holds for deposits (PERIOD-3).
   public mutating func prolongPeriods(by outage: Timestamp, in market: MarketState) {
     prolongDelays(by: outage, in: market)
     tables.instantOutflow.update(SingletonKey()) { $0.pause(for: outage) }
+    tables.delays.prolong(by: outage)
   }
 
   private mutating func prolongDelays(by outage: Timestamp, in market: MarketState) {

@@ -13,6 +13,7 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
   case auctionCooldownFactor = 10
   case instantOutflowPercent = 11
   case outageMostPpm = 12
+  case instantDepositDollars = 13
   case sealing = 20
   case sealingWindowMilliseconds = 21
   case sealingFeeMicros = 22
@@ -72,8 +73,19 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "How long new option risk is accepted on a carried surface, in seconds.", range: 0...604_800,
         initial: 21_600, since: 5)
+    case .instantDepositDollars:
+      Terms(
+        summary:
+          "What a lone custodian can credit without delay in a day, in USD. A test network starts at the maximum.",
+        range: 0...1_000_000_000_000, initial: 1_000_000, since: 7)
     }
   }
+
+  /// Where a test network starts at another value than `terms.initial`. Its money is worthless, so its custodian can hand out
+  /// any amount at once.
+  public static let testNetworkValues: [ParameterValue] = [
+    ParameterValue(.instantDepositDollars, Parameter.instantDepositDollars.terms.range.upperBound)
+  ]
 
   /// SAFE-1: the range that a new value must be in.
   public func range(under rules: ProtocolRules) -> ClosedRange<Int64> {

@@ -17,7 +17,7 @@ extension APIServer {
   private static let eventsMax = 5_000
   static let eventTypes: Set<String> = InterchainEventDocument.types.union([
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
-    "gain",
+    "gain", "depositWaiting", "depositStopped",
     "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn", "marketChange",
     "measure", "validatorChange",
     "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned", PrivateBookEventDocument.type,

@@ -14,7 +14,8 @@ public struct EventDocument: Codable, Sendable {
   public var time: TimeText
   /// The event's sequence number in the chain. Both sides of a trade have the same.
   public var sequence: UInt64
-  /// deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain,
+  /// deposit, depositWaiting, depositStopped, withdrawal, withdrawalPaid, withdrawalRefused,
+  /// transfer, trade, settlement, positionMoved, gain,
   /// waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, `outageAddOn`, `marketChange`, measure,
   /// `validatorChange`, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, `privateBook`, or an event of
   /// a swap, link or shard (docs/spec/operations/http.md).
@@ -37,7 +38,8 @@ public struct EventDocument: Codable, Sendable {
   public var role: String?
   /// Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in
   /// a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an
-  /// offence and its penalty, the state of an envelope or a change, or the kind of a private book's event.
+  /// offence and its penalty, the state of an envelope or a change, the kind of a private book's event, or the amount of
+  /// a deposit that waits or was stopped.
   public var detail: String?
   /// Only for that type, whose account is the house's external one.
   public var outageAddOn: OutageAddOnDocument?
@@ -100,6 +102,8 @@ struct EventDocuments {
     let sequence = event.sequence
     switch event.kind {
     case .deposit(let account, let amount, _): append(sequence, "deposit", account) { $0.amount = money(amount) }
+    case .depositWaiting(let account, let amount, _, _):
+      append(sequence, amount < 0 ? "depositStopped" : "depositWaiting", account) { $0.detail = money(abs(amount)) }
     case .withdrawalRequested(let number, let account, let amount):
       append(sequence, "withdrawal", account) {
         $0.amount = money(-amount)
