@@ -217,10 +217,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   var identityKey: PublicKey? { network?.configuration.identity.publicKey }
   /// The port of `network.listen`, and whether a peer is connected through it.
   var listener: (port: Int, isReached: Bool)? { network.map { ($0.configuration.listenPort, $0.hasInboundSession) } }
-  /// Whether a connected peer runs a release that sends no seat reports.
-  func predatesSeatReports(_ peer: ValidatorIndex) -> Bool {
-    network?.newestVersion(of: Int(peer)).map { $0 < PeerSeatReport.minimumVersion } ?? false
-  }
   public var traffic: [PeerTraffic] { network?.traffic ?? [] }
   public var observerTraffic: PeerTraffic { network?.observerTraffic ?? PeerTraffic() }
   public var streams: Int { hub.count }

@@ -53,7 +53,6 @@ public struct SafetyCheck: Sendable {
       warnings: missingHolders(among: after) + abandonedGateways(by: after))
     for newcomer in after where !seats.contains(where: { $0.key == newcomer.key }) {
       if newcomer.presence != .disconnected { verdict.warnings += defects(of: newcomer) }
-      verdict.warnings += uncheckedVote(of: newcomer, among: after, quorum: quorum)
       verdict.warnings += unknownPrices(of: newcomer, among: after, quorum: quorum) + unservedGateways(of: newcomer)
     }
     return verdict
@@ -110,16 +109,6 @@ public struct SafetyCheck: Sendable {
     return [SafetyConcern(.blocks, reason)]
   }
 
-  /// Releases up to 0.5.0 lack CHANGE-8 and RECONF-7, so nothing keeps a set that needs such a newcomer from halting.
-  private func uncheckedVote(of newcomer: Seat, among seats: [Seat], quorum: Int) -> [SafetyConcern] {
-    let others = seats.filter { $0.key != newcomer.key && !$0.isOut }
-    guard newcomer.presence == .earlierRelease, others.count < quorum else { return [] }
-    let reason =
-      "blocks will need the vote of \(newcomer.name), whose release does not check that it can vote; the chain halts if "
-      + "that node has lost its ledger or is configured as an observer, so upgrade it first"
-    return [SafetyConcern(.blocks, reason)]
-  }
-
   /// What keeps a node without a seat from doing a validator's work.
   private func defects(of node: Seat) -> [SafetyConcern] {
     switch node.presence {
@@ -128,7 +117,7 @@ public struct SafetyCheck: Sendable {
     case .notOffering:
       let remedy = "its node.role must be \"validator\", and it must have finished starting"
       return [SafetyConcern(.blocks, "\(node.name) does not offer to take a seat; \(remedy)")]
-    case .working, .notVoting, .earlierRelease, .unknown:
+    case .working, .notVoting, .unknown:
       let missing = needs.filter(node.lacks)
       guard !missing.isEmpty else { return [] }
       return [SafetyConcern(.prices, "\(node.name) has no \(subject(of: missing)); start or check its feeder")]

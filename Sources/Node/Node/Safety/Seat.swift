@@ -8,13 +8,11 @@ public struct Seat: Sendable {
     case working
     /// It has a seat, but is down, behind or withholding its votes.
     case notVoting
-    // The next four are about a node without a seat.
+    // The next three are about a node without a seat.
     case disconnected
     case catchingUp
     /// It is connected, and does not offer to take a seat.
     case notOffering
-    /// It is connected, and runs a release that sends no reports. Such a node takes a seat even if it cannot vote.
-    case earlierRelease
     /// The asking node is an observer, or is behind.
     case unknown
   }

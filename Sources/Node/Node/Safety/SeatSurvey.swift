@@ -100,7 +100,6 @@ public struct SeatSurvey {
     guard seesPeers(readiness), readiness.voting.indices.contains(place) else { return seat }
     seat.presence = readiness.voting[place] ? .working : .notVoting
     let peer = ValidatorIndex(truncatingIfNeeded: place)
-    guard !host.predatesSeatReports(peer) else { return seat }
     let report = place == readiness.own ? host.seats.own : host.seats.report(of: peer, at: now)
     seat.gateways = report?.grants ?? [:]
     return seat
@@ -116,7 +115,6 @@ public struct SeatSurvey {
     if node.key != host.identityKey {
       guard Self.seesPeers(readiness) else { return untold(.unknown) }
       guard let peer = Ed25519.agreementKey(of: node.key).flatMap(host.observer) else { return untold(.disconnected) }
-      guard !host.predatesSeatReports(peer) else { return untold(.earlierRelease) }
       report = host.seats.report(of: peer, at: now)
     }
     guard let report else { return untold(.notOffering) }

@@ -147,18 +147,7 @@ import Testing
     #expect(check(seats).verdict(onChangingTo: seats.dropLast() + [seat(4)]) == SafetyVerdict())
   }
 
-  @Test func `GUARD-2 A newcomer of an earlier release is a warning where blocks need its vote`() {
-    var seats = four()
-    let newcomer = seat(4, .earlierRelease, prices: nil, gateways: nil)
-    #expect(check(seats, needs: []).verdict(onChangingTo: seats + [newcomer]) == SafetyVerdict())
-    seats[3].presence = .notVoting
-    let verdict = check(seats, needs: []).verdict(onChangingTo: seats + [newcomer])
-    #expect(verdict.obstacles.isEmpty && kinds(verdict.warnings) == ["proofs", "blocks"])
-    #expect(verdict.warnings.last?.reason.hasPrefix("blocks will need the vote of node4") == true)
-    #expect(check(seats, needs: []).verdict(onChangingTo: seats.dropLast() + [newcomer]) == SafetyVerdict())
-  }
-
-  @Test(arguments: [Seat.Presence.disconnected, .earlierRelease, .unknown])
+  @Test(arguments: [Seat.Presence.disconnected, .unknown])
   func `GUARD-2 A newcomer that cannot be seen is no obstacle, and a warning if its prices are needed`(
     presence: Seat.Presence
   ) {
