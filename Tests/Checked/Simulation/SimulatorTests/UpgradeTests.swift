@@ -42,7 +42,7 @@ import Testing
     options.upgrade?.proposeAt = 5 * Duration64.second
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
-    // Version 3 has a new parameter and version 6 a new action, which somebody uses too early.
+    // Versions 3 and 7 each have a new parameter, which somebody uses too early.
     #expect(report.marks[.upgradeActivated] == 1 && report.marks[.prematureActionOrdered] > 0)
     #expect(report.marks[.envelopeOpened] > 0 && report.marks[.envelopeAbandoned] == 0)
     #expect(!isAttacked || report.fallback.finalised > 0)

@@ -13,7 +13,7 @@ extension NetworkTests {
       return result.json
     }
 
-    @Test(arguments: ["5", "6"]) func anAmendedOrderKeepsItsTotalFill(version: String) throws {
+    @Test(arguments: ["5", "7"]) func anAmendedOrderKeepsItsTotalFill(version: String) throws {
       let devnet = try Devnet(["--validators", "1", "--protocol-version", version], nodes: 1)
       let (quantity, filled) = version == "5" ? ("0.200", "0.000") : ("0.500", "0.300")
       defer { devnet.tearDown() }

@@ -67,9 +67,9 @@ extension NetworkTests {
       }
     }
 
-    /// Bob's hedge expires after 30 seconds. Alice's positions are so large for her equity that a repair under version 6 may pay
+    /// Bob's hedge expires after 30 seconds. Alice's positions are so large for her equity that a repair from version 6 may pay
     /// only 350 for all of them (STOP-16).
-    @Test(arguments: [("5", 99_995), ("6", 100_000)])
+    @Test(arguments: [("5", 99_995), ("7", 100_000)])
     func `STOP-6 A holder whose hedge is torn up sells at once`(version: String, bid: Int) throws {
       let (put, expiring) = (tomorrow + "-110000-P", today + "-110000-P")
       let options = ["--clock-rate", "240", "--protocol-version", version]

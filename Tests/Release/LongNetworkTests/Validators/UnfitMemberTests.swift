@@ -25,7 +25,7 @@ extension NetworkTests {
       Moment.wait { devnet.api(node).status["warnings"].list.contains { $0.text.contains(text) } }
     }
 
-    @Test(arguments: ["5", "6"]) func `RECONF-7 a wiped newcomer votes although a validator is dead`(version: String)
+    @Test(arguments: ["5", "7"]) func `RECONF-7 a wiped newcomer votes although a validator is dead`(version: String)
       throws
     {
       let network = try ChangingNetwork(["--protocol-version", version] + Self.shortWaits)
