@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Upgrades a running network of a release to this checkout, once with leveraged accounts, full gap allowances and an open liquidation,
-# and once during a replay (docs/spec/development/testing.md).
+# Upgrades three running networks of a release to this checkout: one with waiting exits and a lease, one with leveraged accounts, full
+# gap allowances and an open liquidation, and one during a replay (docs/spec/development/testing.md).
 #
 #   deploy/dev/test-upgrade.sh [--from VERSION] [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #
@@ -44,7 +44,7 @@ done
 through=()
 # The leveraged accounts need 0.2.0 or later.
 only_replay=()
-[ "$from" != 0.1.0 ] || only_replay=(--only-replay)
+[ "$from" != 0.1.0 ] || only_replay=(--only replay)
 if [ -n "$from" ] && [[ " ${releases[*]} " != *" $from "* ]]; then
   for step in $(printf '%s\n' "${!release_commits[@]}" | sort -V | sed "0,/^$from\$/d"); do
     through+=(--through "$(deploy/dev/release.sh "$step")")

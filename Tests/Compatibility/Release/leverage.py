@@ -82,10 +82,20 @@ class LeveragedAccounts:
         price = max(1, round(float(mark)) + (slip if contracts > 0 else -slip))
         return ["order", "place", "--instrument", instrument, *terms, "--price", price]
 
-    def open(self) -> None:
-        listings = [{"instrument": name, "tick": "1", "lot": "0.001"} for held in PORTFOLIOS.values() for name in held]
+    def open_market(self, instruments: list[str]) -> None:
+        listings = [{"instrument": name, "tick": "1", "lot": "0.001"} for name in instruments]
         wait("the constant index", lambda: '"100000.000000"' in json.dumps(self.query("oracle")), 30, 0.5)
         self.send("authority", "submit", "-", text=json.dumps({"actions": [{"type": "list", "instruments": listings}]}))
+
+    def wait_for_rounds(self, count: int) -> None:
+        def price_round() -> int:
+            return max(int(entry["round"]) for entry in self.query("oracle")["underlyings"])
+
+        first = price_round()
+        wait(f"{count} more rounds of prices", lambda: price_round() >= first + count, 60, 1)
+
+    def open(self) -> None:
+        self.open_market([name for held in PORTFOLIOS.values() for name in held])
         for number, held in PORTFOLIOS.items():
             self.build(number, held)
         self.send("alice", *self.withdrawal())
@@ -108,13 +118,8 @@ class LeveragedAccounts:
 
     def check_kept(self, check: Callable[[object, str], None], earlier_calls: int) -> None:
         """Call it after the upgrade. It first waits for more rounds than a liquidation needs to begin."""
-
-        def price_round() -> int:
-            return max(int(entry["round"]) for entry in self.query("oracle")["underlyings"])
-
-        first = price_round()
         say("waiting for ten rounds of prices after the upgrade")
-        wait("ten more rounds", lambda: price_round() >= first + 10, 60, 1)
+        self.wait_for_rounds(10)
         calls = self.node.status()["totals"]["marginCalls"] - earlier_calls
         check(calls == 0, f"there were {calls} new margin calls")
         for number, held in PORTFOLIOS.items():

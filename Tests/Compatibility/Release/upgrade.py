@@ -21,6 +21,7 @@ from typing import Any
 from allowance import ALLOWANCE_VERSION, FullAllowance
 from butterfly import SMILE_SHAPES_VERSION, Butterfly
 from clients import Clients
+from exits import MARKET_STOP_VERSION, WaitingExits
 from governance import Quorum
 from journal import append_to_lane
 from leverage import CLOCK_START, MARGIN_FLOOR_VERSION, LeveragedAccounts
@@ -41,6 +42,8 @@ FIRST_ACTIONS: dict[int, bytes | None] = {
     5: None,
     # proposeChange, market, measure, impose, the first underlying, doubtPrice, no raise, an empty reason, one second.
     6: struct.pack("<BBBBBBHII", 20, 7, 8, 0, 0, 3, 0, 0, 1),
+    # proposeChange, parameter, instantDepositDollars, its value.
+    7: struct.pack("<BBHq", 20, 6, 13, 2_000_000),
 }
 # Those that the version before can decode, with the code of their refusal. The others are malformed.
 EARLY_REFUSALS = {4: "badTerms"}
@@ -424,10 +427,42 @@ class Upgrade:
             clients.stop()
         self.check_chain(clients, replayed)
 
+    def found_with_own_prices(self) -> LeveragedAccounts:
+        self.found("--no-instruments", "--clock-rate", 1, "--clock-start", CLOCK_START)
+        return LeveragedAccounts(self.old, self.validators, self.folder / "keys")
+
+    def install_and_activate(self) -> None:
+        self.install_intermediate_releases()
+        for node in self.nodes:
+            self.replace(node, self.new)
+        for version in range(self.released + 1, self.newest + 1):
+            self.activate(version)
+
+    def run_exits(self) -> None:
+        """A network of its own, because it moves the price on which the leveraged accounts stand."""
+        accounts = self.found_with_own_prices()
+        exits = WaitingExits(accounts, self.check)
+        clients = self.start_clients()
+        try:
+            if self.released < MARKET_STOP_VERSION:
+                say(f"protocol version {self.released} has no market stops, so this network is left out")
+                return
+            exits.place()
+            self.install_and_activate()
+            exits.check_kept()
+            exits.close_by_hand()
+            exits.let_lease_run_out()
+            exits.rise()
+            exits.fall()
+        finally:
+            exits.stop_renewing()
+            clients.stop()
+            accounts.stop()
+        self.check_chain(clients, [])
+
     def run_leveraged(self) -> None:
         """A network of its own, because the replay's prices liquidate accounts under any rules."""
-        self.found("--no-instruments", "--clock-rate", 1, "--clock-start", CLOCK_START)
-        accounts = LeveragedAccounts(self.old, self.validators, self.folder / "keys")
+        accounts = self.found_with_own_prices()
         clients = self.start_clients()
         try:
             accounts.open()
@@ -440,11 +475,7 @@ class Upgrade:
             allowance = FullAllowance(accounts, self.check) if self.released >= ALLOWANCE_VERSION else None
             if allowance:
                 allowance.fill()
-            self.install_intermediate_releases()
-            for node in self.nodes:
-                self.replace(node, self.new)
-            for version in range(self.released + 1, self.newest + 1):
-                self.activate(version)
+            self.install_and_activate()
             accounts.check_kept(self.check, earlier_calls=1 if liquidation else 0)
             if allowance:
                 allowance.check_full("after the upgrade")
@@ -471,13 +502,14 @@ def main() -> None:
     parser.add_argument("--verifier", type=Path, required=True, help="the release's docs/examples/verify.py")
     parser.add_argument("--data", type=Path, required=True, help="option chains; the generated tape if it is absent")
     parser.add_argument("--seconds", type=int, default=120, help="length of the replay (default: 120)")
-    parser.add_argument("--only-replay", action="store_true", help="leave out the network of leveraged accounts")
+    runs = {"exits": Upgrade.run_exits, "leveraged": Upgrade.run_leveraged, "replay": Upgrade.run_replay}
+    parser.add_argument("--only", choices=runs, help="upgrade only this one of the test's networks")
     options = parser.parse_args()
     if not 60 <= options.seconds <= 400:
         parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
     failed = []
-    for run in [Upgrade.run_replay] if options.only_replay else [Upgrade.run_leveraged, Upgrade.run_replay]:
+    for run in [runs[options.only]] if options.only else runs.values():
         scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
         upgrade = Upgrade(options, scratch)
         try:
