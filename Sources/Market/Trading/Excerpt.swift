@@ -60,6 +60,7 @@ extension Trading {
     market.portfolios.beginStep()
     let role = try Self.admitRisk(of: order, at: (account, number), state: state, in: &market)
     guard fills else { return }
+    guard market.mayChangeHands(number) else { throw Rejection(.stalePrice) }
     let fill = Hypothesis(instrument: number, lots: order.side.sign * order.quantity, price: order.price, fills: true)
     var check = SolvencyCheck()
     market.include((account, role), filling: [fill], in: &check)

@@ -167,6 +167,7 @@ extension HousePort {
 
   /// A trade at the mark, without fees.
   private mutating func move(_ line: Line, from giver: AccountIndex, to taker: AccountIndex) throws(Rejection) {
+    guard market.mayChangeHands(line.number) else { throw Rejection(.stalePrice) }
     guard market.houseHasRoom() else { throw Rejection(.tooLarge) }
     for (party, lots) in [(giver, -line.lots), (taker, line.lots)] {
       let held = portfolios.held(party, line.number)

@@ -70,7 +70,9 @@ struct AccountExcerpt: Sendable {
   private static func laggingUnderlyings(in question: WhatIf, of source: ClearingHouse) -> Set<UnderlyingID> {
     var underlyings: Set<UnderlyingID> = []
     for id in question.trades.map(\.instrument) + question.orders.map(\.instrument) {
-      guard let number = source.market.marks.numbers[id], source.market.countsPrice(of: number) else { continue }
+      guard let number = source.market.marks.numbers[id], source.market.marks.countsGaps,
+        !source.market.hasCurrentPrice(number, for: .trade)
+      else { continue }
       underlyings.insert(id.underlying)
     }
     return underlyings

@@ -136,11 +136,13 @@ extension Custody {
     Self.payFromFees(advance, to: account, in: &market)
   }
 
-  /// Without good prices nobody knows what margin the account needs, so it can spare nothing.
+  /// What the account cannot spare at its last marks, however old they are (CORRECT-3).
   private static func shortfall(
     of account: AccountIndex, paying amount: Amount, defaults: DefaultManagement, in market: inout MarketState
   ) -> Amount {
-    guard market.pricesPermit(.irreversible, account: account) else { return amount }
+    guard market.era.rules.correctsAtLastMarks else {
+      return EarlierRules.shortfall(of: account, paying: amount, defaults: defaults, in: &market)
+    }
     return amount - payablePart(of: amount, by: account, defaults: defaults, in: &market)
   }
 }

@@ -9,8 +9,10 @@
 // - Before version 4 no deposit can be reversed (CUSTODY-11), and a debit that an account cannot pay is forgiven (RESUME-7).
 // - Before version 5 attested deposits leave no record, so they cannot be corrected (CORRECT-1). A debtor's withdrawals are
 //   authorised like any other, so a hold that ended under version 4 can have left a debtor with a waiting one (RESUME-10).
+// - Before version 7 a correction takes no cash from an account whose prices are old, in doubt or in a grace (CORRECT-3).
 // - Before version 7 a lone custodian credits any amount at once (CUSTODY-13).
 
+import Defaults
 import MarketState
 import Primitives
 
@@ -19,5 +21,13 @@ enum EarlierRules {
   static func waitsForNetwork(networkTotal: Amount, under terms: CustodyTerms) throws(Rejection) -> Bool {
     guard networkTotal <= terms.networkDaily else { throw Rejection(.dailyLimit) }
     return false
+  }
+
+  /// What an account cannot pay of a correction. Without good prices it could spare nothing.
+  static func shortfall(
+    of account: AccountIndex, paying amount: Amount, defaults: DefaultManagement, in market: inout MarketState
+  ) -> Amount {
+    guard market.pricesPermit(.irreversible, account: account) else { return amount }
+    return amount - Custody.payablePart(of: amount, by: account, defaults: defaults, in: &market)
   }
 }

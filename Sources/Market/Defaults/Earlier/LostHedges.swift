@@ -139,7 +139,4 @@ extension EarlierRules {
   ) {
     turns += Unwinding.waiting(among: contracts, defaults: defaults, in: market)
   }
-
-  /// Only an account without any position was sure of an open gain (STOP-2).
-  static func realisedPart(ofOpenGain openGain: Amount, isFlat: Bool) -> Amount { isFlat ? max(0, openGain) : 0 }
 }

@@ -4,7 +4,7 @@
 // too. A position without a usable price cannot be closed, and what it has gained or lost since its last usable price, its firm
 // mark, is not certain. So the account is judged by
 //
-//   firm equity = equity at the marks - unrealised gain in open steps + credit for the other positions - what a pool reserves for clients
+//   firm equity = equity at the marks - gain in open steps + credit for the other positions - what a pool reserves for clients
 //
 // against the margin of those underlyings in which it has a usable position. With all prices usable, that is simply its equity
 // against its margin.
@@ -65,14 +65,12 @@ struct FirmAccount {
     self.underlyings = underlyings
     let isFlat = priced.isEmpty && unpriced.isEmpty
 
-    // A deferred gain still counts as equity (CHARGE-6). So does an open gain that the account has realised, but an open loss
-    // waits for the winners' step to end.
+    // A deferred gain still counts as equity (CHARGE-6).
     let deferred = market.portfolios.tables.steps.deferred(of: key)
     let deferredGain = max(0, deferred)
     var openGain = market.portfolios.openGain(account) &- deferredGain
-    let realisedGain = Self.realisedPart(ofOpenGain: openGain, of: key, isFlat: isFlat, in: market)
-    let lockedGain = Self.lockedPart(ofOpenGain: realisedGain, in: market)
-    openGain -= realisedGain
+    var lockedGain: Amount = 0
+    EarlierRules.realiseGainOfTrades(in: &openGain, locking: &lockedGain, of: key, isFlat: isFlat, in: market)
     isComplete = unpriced.isEmpty && openGain == 0 && deferred == 0
     mayRecover = !isComplete || lockedGain > 0
 
@@ -94,23 +92,6 @@ struct FirmAccount {
     // Taking this off again leaves the equity at the marks, without any gain that is still open or deferred.
     unsure = Amount(clamping: correction + max(0, Int128(openGain) + Int128(deferredGain)) + Int128(lockedGain))
     invariant(usable.isEmpty == (underlyings == 0), "usable positions and their underlyings disagree")
-  }
-
-  /// What the account's trades have gained in open steps, as far as its positions have not lost it again. Closing a hedge ends its
-  /// credit, so without this an account would be cured for having closed it (STOP-2).
-  private static func realisedPart(
-    ofOpenGain openGain: Amount, of key: AccountKey, isFlat: Bool, in market: borrowing MarketState
-  ) -> Amount {
-    guard market.era.restoresFormerRisk else { return EarlierRules.realisedPart(ofOpenGain: openGain, isFlat: isFlat) }
-    guard openGain > 0, let traded = market.portfolios.tables.steps.tradingGain(of: key) else { return 0 }
-    return max(0, min(openGain, traded &- max(0, market.portfolios.tables.steps.deferred(of: key))))
-  }
-
-  /// Even a realised gain repays no debt before its step has ended. It would be refunded to others at once, and then
-  /// be missing for the debts of those who lost it (CHARGE-5).
-  private static func lockedPart(ofOpenGain openGain: Amount, in market: borrowing MarketState) -> Amount {
-    guard market.era.protectsBystanders else { return 0 }
-    return max(0, openGain)
   }
 
   private static func withConfirmedSmiles(_ contracts: [InstrumentIndex], in market: MarketState) -> [InstrumentIndex] {

@@ -110,6 +110,11 @@ extension MarketState {
     return standing.permits(use, at: transaction.forcedAt ?? now, under: era.rules)
   }
 
+  /// Whether the price is young enough for an order, and not in doubt (rule 19).
+  public func permitsOrder(on standing: PriceStanding, isReducing: Bool) -> Bool {
+    standing.permitsOrder(isReducing: isReducing, at: transaction.forcedAt ?? now, under: era.rules)
+  }
+
   /// Whether a contract's price permits the use now, and does not lag behind a move of the index (CHARGE-1).
   ///
   /// Feeds complete their rounds separately. One that has yet to show a move would make a hedge across expiries look lost.
@@ -117,13 +122,26 @@ extension MarketState {
     guard let standing = priceStanding(of: number), standing.permits(use, at: now, under: era.rules) else {
       return false
     }
-    return !marks.lagsIndex(number) || !hasIndexMoved(sinceRoundOf: marks[number].id)
+    return !lagsIndexMove(number)
   }
 
-  /// Whether a trade counts at its own price when gains are charged for a default. Where the mark is trusted it counts
-  /// at the mark, so that overpaying a friend does not pass a gain on (CHARGE-1).
-  public func countsPrice(of number: InstrumentIndex) -> Bool {
-    marks.countsGaps && !hasCurrentPrice(number, for: .trade)
+  /// Whether a contract, or each leg of a combo, stands at its firm mark and does not lag behind a move of the index. Besides a
+  /// fresh price, that is what it needs to change hands. A step's gain thus stays with those who held the positions when the
+  /// step began (rule 19, CHARGE-1).
+  public func mayChangeHands(_ number: InstrumentIndex) -> Bool {
+    guard era.rules.tradesOnlyOnUsablePrices, !Mutant.has(.closingOnUnusablePrice) else { return true }
+    guard marks.countsGaps else { return true }
+    guard let combo = marks[number].combo else { return standsAtFirmMark(number) }
+    for leg in combo.legs where !standsAtFirmMark(leg.number) { return false }
+    return true
+  }
+
+  private func standsAtFirmMark(_ number: InstrumentIndex) -> Bool {
+    !lagsIndexMove(number) && !portfolios.tables.steps.hasMoved(marks[number].id)
+  }
+
+  private func lagsIndexMove(_ number: InstrumentIndex) -> Bool {
+    marks.lagsIndex(number) && hasIndexMoved(sinceRoundOf: marks[number].id)
   }
 
   @inline(never) private func hasIndexMoved(sinceRoundOf id: InstrumentID) -> Bool {

@@ -107,10 +107,10 @@ extension MarketState {
 
   /// Adds a party with fills that have not happened yet.
   public mutating func include(_ party: Party, filling fills: [Hypothesis], in check: inout SolvencyCheck) {
-    // This is a loop, because a closure would copy the market.
-    var countsOwnPrice = false
-    for fill in fills where countsPrice(of: fill.instrument) { countsOwnPrice = true }
-    check.include(party.account, as: party.role, fills: fills, countsPrice: countsOwnPrice, in: &portfolios)
+    guard era.rules.tradesOnlyOnUsablePrices, !Mutant.has(.closingOnUnusablePrice) else {
+      return EarlierRules.include(party, filling: fills, in: &check, of: &self)
+    }
+    check.include(party.account, as: party.role, fills: fills, in: &portfolios)
   }
 
   /// The first party that is judged must be the one that has asked for the change.

@@ -17,7 +17,7 @@ extension Oracle {
     return tables.graces[key]?.until ?? .min
   }
 
-  /// Begins a grace if two successive rounds of an index lie so far apart that the market took only cancellations in between.
+  /// Begins a grace if two successive rounds of an index lie so far apart that the gap is an outage.
   /// While payouts are held, `renewGraces` sets the graces instead.
   mutating func beginGraceAfterOutage(
     of key: FeedKey, from lastTime: Timestamp, to time: Timestamp, _ context: RoundContext, under rulebook: Rulebook

@@ -1,4 +1,4 @@
-// Keeps each expiry's basis, and lets it move only a little in a round (BASIS-1 to BASIS-3).
+// Keeps each expiry's basis, and lets it move only a little in a round (BASIS-1, BASIS-3).
 //
 // A calendar spread has little margin, because real bases move slowly. A reported forward can still jump, since few venues stand
 // behind it. So the forward that marks stand on moves with the index, and only trails what the validators report beyond that.
@@ -24,13 +24,6 @@ struct BasisKeeper: StateTables {
     let clockRate: Int64
   }
 
-  /// What the marks make of a report.
-  enum Verdict {
-    case forward(Price)
-    /// The index has gapped without this forward, so one of them is wrong. The forward is the last trusted one (BASIS-2).
-    case contradiction(lastForward: Price)
-  }
-
   private struct Tables: StateTables {
     /// By expiry. A shard has none, because its anchor sends it the bounded forwards.
     var bases: Table<FeedKey, BasisRecord> = Table(id: TableID(132), since: 6)
@@ -44,10 +37,6 @@ struct BasisKeeper: StateTables {
   /// The most that a basis moves in a second of market time, as a share of the index. It moves only if the index has moved by no
   /// more than this either.
   private static let moveMaxPpm: Int64 = 1_000
-  /// A move of the index beyond this share is a gap. Up to it, the stop level covers a step (STOP-1).
-  private static let ordinaryMoveMaxPpm: Int64 = 40_000
-  /// For so many rounds a forward can contradict a gap of the index. After that the index prevails, as it does at settlement.
-  private static let contradictionMaxRounds: Int64 = 60
   /// The largest basis for each second until the settlement window, as a share of the index. That is 3.6 % an hour.
   private static let basisMaxPpmPerSecond: Int64 = 10
   /// The index is rounded down to 0.001 USD and a forward is not, so a cheap coin's basis seems to jump by up to this much.
@@ -70,26 +59,24 @@ struct BasisKeeper: StateTables {
   /// Forgets an expiry that has settled or was delisted.
   mutating func drop(_ key: FeedKey) { tables.bases.remove(key) }
 
-  /// Moves an expiry's basis towards a report, as far as one round may.
-  mutating func follow(_ report: Report, of key: FeedKey) -> Verdict {
-    let reported = report.basis.forward
-    let last = tables.bases[key]
-    var next = report.basis
-    if let last { next.forward = Self.step(from: last, towards: report, expiry: key.expiry) }
-    next.forward = Self.converging(next, expiry: key.expiry)
+  func record(of key: FeedKey) -> BasisRecord? { tables.bases[key] }
 
-    if let last, Self.hasIndexGappedAlone(report.basis, since: last, movedForward: next.forward) {
-      if Self.contradictsGap(report, since: last.trusted, movedForward: next.forward) {
-        tables.bases.put(BasisRecord(trusted: last.trusted, reported: reported), for: key)
-        return .contradiction(lastForward: last.trusted.forward)
-      }
-      next.forward = Self.stopping(next, atReported: reported, from: last.trusted)
-    }
+  /// The expiry's basis after it has moved towards a report, as far as one round may.
+  func next(after report: Report, of key: FeedKey) -> Basis {
+    var next = report.basis
+    if let last = tables.bases[key] { next.forward = Self.step(from: last, towards: report, expiry: key.expiry) }
+    next.forward = Self.converging(next, expiry: key.expiry)
+    return next
+  }
+
+  /// Stores the `next` basis if the report is trusted, and returns the forward for the marks.
+  mutating func advance(to next: Basis, after report: Report, of key: FeedKey) -> Price {
+    let reported = report.basis.forward
     // The stored forward does not take up the rounding error, so that error cannot add up over many rounds.
-    if let trusted = report.isTrusted ? next : last?.trusted {
+    if let trusted = report.isTrusted ? next : tables.bases[key]?.trusted {
       tables.bases.put(BasisRecord(trusted: trusted, reported: reported), for: key)
     }
-    return .forward(Self.isWithinRounding(reported, of: next.forward) ? reported : next.forward)
+    return Self.isWithinRounding(reported, of: next.forward) ? reported : next.forward
   }
 
   /// The last trusted forward, moved with the index and then towards the reported one (BASIS-1).
@@ -115,38 +102,12 @@ struct BasisKeeper: StateTables {
     return min(basis.index + basisMax, max(basis.index - basisMax, basis.forward))
   }
 
-  /// Whether the index has gapped, and the reported forward has made less than half of that move since the round before (BASIS-2).
-  private static func hasIndexGappedAlone(_ live: Basis, since last: BasisRecord, movedForward: Price) -> Bool {
-    let (gap, reportedMove) = (movedForward - last.trusted.forward, live.forward - last.reported)
-    return hasIndexMoved(from: last.trusted, to: live, beyondPpm: ordinaryMoveMaxPpm)
-      && abs(reportedMove) < abs(reportedMove - gap) && !isWithinRounding(live.forward, of: movedForward)
-  }
-
-  /// Whether a gap is recent, and the reported forward is nearer to the trusted one than to where the gap takes that.
-  private static func contradictsGap(_ report: Report, since trusted: Basis, movedForward: Price) -> Bool {
-    let live = report.basis
-    let isRecent =
-      live.marketTime - trusted.marketTime <= contradictionMaxRounds * report.clockRate * Limits.roundLength
-    return isRecent && abs(live.forward - trusted.forward) < abs(live.forward - movedForward)
-  }
-
-  /// Cuts a gap short at the reported forward, as far as that makes the basis smaller. While an index is late or wrong, the basis
-  /// takes up its error. The marks would make that move a second time when the index catches up (BASIS-2).
-  private static func stopping(_ moved: Basis, atReported reported: Price, from trusted: Basis) -> Price {
-    let withSmallerBasis = nearest(to: reported, between: moved.index, and: moved.forward)
-    return nearest(to: withSmallerBasis, between: trusted.forward, and: moved.forward)
-  }
-
-  private static func nearest(to price: Price, between one: Price, and other: Price) -> Price {
-    min(max(one, other), max(min(one, other), price))
-  }
-
-  private static func isWithinRounding(_ reported: Price, of forward: Price) -> Bool {
+  static func isWithinRounding(_ reported: Price, of forward: Price) -> Bool {
     abs(reported - forward) <= roundingErrorMax
   }
 
   /// Whether the index has moved by more than a share of itself. One unit of its rounding does not count.
-  private static func hasIndexMoved(from earlier: Basis, to later: Basis, beyondPpm: Int64) -> Bool {
+  static func hasIndexMoved(from earlier: Basis, to later: Basis, beyondPpm: Int64) -> Bool {
     abs(later.index - earlier.index) > share(of: earlier.index, ppm: beyondPpm) + Limits.pricePerLot
   }
 
@@ -156,7 +117,7 @@ struct BasisKeeper: StateTables {
   }
 }
 
-private struct BasisRecord: TableRecord {
+struct BasisRecord: TableRecord {
   /// The index and the bounded forward of the latest round that was not in doubt.
   let trusted: Basis
   /// The forward of the latest round, before it was bounded.

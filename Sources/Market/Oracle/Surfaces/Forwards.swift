@@ -52,13 +52,18 @@ extension Oracle {
     let report = BasisKeeper.Report(
       basis: Basis(marketTime: record.marketTime, index: index, forward: record.price),
       isTrusted: !record.isInDoubt, clockRate: rulebook.genesis.clockRate)
-    switch tables.bases.follow(report, of: key) {
-    case .forward(let forward):
-      record.price = forward
-    case .contradiction(let lastForward):
-      record.price = lastForward
-      record.confidence = 0
-    }
+    follow(report, of: key, into: &record, under: rulebook.era.rules)
     invariant(Limits.observedPrices.contains(record.price), "a bounded forward is no price")
+  }
+
+  /// The forward moves with the index, however far that has moved and whatever forward was reported (BASIS-1).
+  private mutating func follow(
+    _ report: BasisKeeper.Report, of key: FeedKey, into record: inout FeedRecord, under rules: ProtocolRules
+  ) {
+    guard rules.forwardsFollowGaps else {
+      return EarlierRules.follow(report, of: key, into: &record, in: &tables.bases)
+    }
+    let next = tables.bases.next(after: report, of: key)
+    record.price = tables.bases.advance(to: next, after: report, of: key)
   }
 }

@@ -15,7 +15,6 @@ extension EarlierRules {
     // The mutant that counts doubt as age comes here under later rules too, and it must leave their grace alone.
     let awaitsGrace = rules.separatesDoubtFromAge
     return switch use {
-    case .reduce: moment - price.apparentTime <= Limits.cancelOnlyAfter
     case .trade: isFresh && isTrusted
     case .listing: isFresh
     case .irreversible: isFresh && isTrusted && (isPastGrace || !awaitsGrace)

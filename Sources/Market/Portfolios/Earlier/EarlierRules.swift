@@ -11,6 +11,8 @@
 //                      margin, and a fully collateralised account was not looked at again after a fill of its resting order.
 //   Version 4          The whole equity of an account stood behind each underlying in a gap. A change could pass a full
 //                      allowance by what closing may cost, and each direction of a gap had only its own limit.
+//   Versions 1 to 6    A position could be closed at a price that was not usable. From version 4 on, what such a trade gained
+//                      belonged to an open step.
 
 /// The namespace of the replaced procedures. Each file of this folder extends it with those of one subject.
 enum EarlierRules {}

@@ -12,8 +12,6 @@ public import Primitives
 
 /// What a price is wanted for.
 public enum PriceUse: Sendable {
-  /// A trader's own order that only reduces a position.
-  case reduce
   /// Something that its parties have chosen, and may need in the grace: an order, an auction or a position transfer.
   case trade
   /// The automatic listing of new contracts (LIST-4). It needs the same price as a trade.
@@ -41,8 +39,8 @@ public struct PriceStanding: Equatable, Sendable {
 
   public var isInDoubt: Bool { doubtedAt != nil }
 
-  /// One figure for both age and doubt, which views show and by which reducing orders are judged. A round in doubt
-  /// counts as just too old for more risk from the start, and goes on ageing from there.
+  /// One figure for both age and doubt, which views show. A round in doubt
+  /// counts as just too old for a trade from the start, and goes on ageing from there.
   public var apparentTime: Timestamp {
     guard let doubtedAt else { return time }
     return min(time, doubtedAt - Limits.freshFor - 1)
@@ -68,11 +66,18 @@ public struct PriceStanding: Equatable, Sendable {
     // The grace is for repairs, so traders may trade in it, but nothing happens that cannot be undone (DOUBT-2).
     let isPastGrace = graceUntil <= max(moment, time)
     return switch use {
-    case .reduce: moment - apparentTime <= Limits.cancelOnlyAfter
     case .trade, .listing: isSound
     case .irreversible: isSound && (isPastGrace || Mutant.has(.outageGraceIgnored))
     case .liquidation: isSound && isPastGrace
     }
+  }
+
+  /// Whether the price is good enough for an order. One that closes a position needs the same price as any other (rule 19).
+  public func permitsOrder(isReducing: Bool, at moment: Timestamp, under rules: ProtocolRules) -> Bool {
+    guard rules.tradesOnlyOnUsablePrices, !Mutant.has(.closingOnUnusablePrice) else {
+      return EarlierRules.permitsOrder(isReducing: isReducing, on: self, at: moment, under: rules)
+    }
+    return permits(.trade, at: moment, under: rules)
   }
 
   /// Whether doubt or grace would forbid an irreversible step, however young the price were.

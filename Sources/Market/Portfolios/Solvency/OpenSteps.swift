@@ -2,11 +2,10 @@
 //
 // If the funds cannot pay a debt, those who gained from the same move of prices do. So the house must know who gained
 // what in each move. An expiry's step runs from one usable price to the next, and the marks at its end are the firm
-// marks. An account's gain in a step is the change in value of its positions, plus what its trades at unusable prices
-// gained against the firm marks.
+// marks. Nothing changes hands in between, so an account's gain in a step is the change in value of its positions.
 //
 // Nearly every step ends in the block in which its marks move, and stores nothing. The tables here hold what a longer
-// one needs: the firm marks that it began with, and the gains that positions do not show.
+// one needs: the firm marks that it began with, and the gains that were deferred into it.
 
 public import Ledger
 public import Primitives
@@ -25,8 +24,8 @@ private struct FirmMark: TableRecord {
 struct StepGain: Equatable, Sendable {
   /// The expiry with whose step it ends.
   let step: FeedKey
-  /// For a deferred gain, the underlying in which an earlier step made it (CHARGE-6). It is nil for what trades have
-  /// gained against the firm marks.
+  /// For a deferred gain, the underlying in which an earlier step made it (CHARGE-6). It is nil only for what trades
+  /// gained under earlier rules.
   var deferredFrom: UnderlyingID?
   var amount: Amount
 }
@@ -62,7 +61,7 @@ struct OpenGains: TableRecord {
 public struct OpenSteps: StateTables {
   /// The last usable mark of each held contract whose mark has moved since.
   fileprivate var marks: Table<InstrumentID, FirmMark> = Table(id: TableID(78), since: 4)
-  /// What accounts have gained in open steps by trades and deferrals.
+  /// What accounts have gained in open steps by deferrals.
   fileprivate(set) var trades: Table<AccountKey, OpenGains> = Table(id: TableID(79), since: 4)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
@@ -111,7 +110,7 @@ public struct StepGains: Sendable {
   fileprivate(set) var open: Set<FeedKey> = []
   /// What one long lot of each contract gained in its step.
   fileprivate var perLot: [InstrumentID: Amount] = [:]
-  /// What each account gained by trades, settlements and deferrals, which its positions do not show.
+  /// What each account gained by settlements and deferrals, which its positions do not show.
   var realised: [AccountID: [StepGain]] = [:]
 
   /// Remembers the marks. Call it before the block's prices are applied.
@@ -132,16 +131,6 @@ extension Portfolios {
   /// The last usable mark of a lot.
   public func firmMark(of number: InstrumentIndex) -> Amount {
     tables.steps.marks[marks[number].id]?.perLot ?? marks.lots[number].mark
-  }
-
-  /// Records what a trade gained against the firm mark. `buyer` got the signed lots from `seller` for `perLot` each,
-  /// while their price was not usable.
-  public mutating func countInOpenStep(_ trade: Lots, at perLot: Amount, buyer: AccountIndex, seller: AccountIndex) {
-    let gain = trade.lots &* (firmMark(of: trade.of) &- perLot)
-    let expiry = marks[trade.of].id.series
-    guard gain != 0, !Mutant.has(.stepForgetsTrades) else { return }
-    tables.steps.add(StepGain(step: expiry, amount: gain), to: self[buyer].key)
-    tables.steps.add(StepGain(step: expiry, amount: 0 &- gain), to: self[seller].key)
   }
 
   /// Counts what a position gained from its firm mark to its payoff. Call it before `endSteps`, for each position that

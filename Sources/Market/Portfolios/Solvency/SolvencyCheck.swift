@@ -52,14 +52,13 @@ public struct SolvencyCheck {
   var isForced: Bool { parties.contains { $0.role == .forced } }
   private let allowsRaise: Bool
   /// Whether the initial margin includes its raise. A raise must not hinder a forced sale (RAISE-3).
-  private var countsRaise: Bool { allowsRaise && !isForced }
+  var countsRaise: Bool { allowsRaise && !isForced }
 
   public init(withRaise: Bool = true) { allowsRaise = withRaise }
 
   /// Adds a party before the change is made. An account that is included twice keeps its first role.
   ///
-  /// - Parameter countsPrice: Whether what is filled has no trusted mark, so that the fill's gain against the mark belongs
-  ///   to an open step (CHARGE-1).
+  /// - Parameter countsPrice: Whether what is filled has no usable price. Only earlier rules allow such a fill, and read this.
   public mutating func include(
     _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], countsPrice: Bool = false, payment: Amount = 0,
     in all: inout Portfolios
@@ -93,6 +92,9 @@ public struct SolvencyCheck {
 
   /// The first party that lacks margin. The code is `stalePrice` if it fails only because its open gain is no collateral.
   public func marginFailure(in all: inout Portfolios) -> Failure? {
+    guard all.marks.era.rules.tradesOnlyOnUsablePrices, !Mutant.has(.closingOnUnusablePrice) else {
+      return EarlierRules.marginFailure(of: self, in: &all)
+    }
     for party in parties where party.role != .forced {
       let gain = all.openGain(party.account)
       if coversInitial(party, and: max(0, gain), &all) || isNoWorse(party, reserving: gain, &all) { continue }
@@ -101,45 +103,30 @@ public struct SolvencyCheck {
     return nil
   }
 
-  /// Whether a party is no worse covered after the change, if its open `gain` is no collateral (CHARGE-2).
+  /// Whether a party is no worse covered after the change, if its open `gain` is no collateral (CHARGE-2). No change moves that
+  /// gain, because nothing trades in an open step.
   private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
     if let (before, stepEquity) = party.before {
-      let after: Standing = (all.cover(party.account), gain)
-      return isNoWorse(after, than: before, in: all.marks.era) && all.stepEquity(party.account) >= min(0, stepEquity)
+      let after = all.cover(party.account).reserving(gain)
+      return after.isNoWorse(than: before.cover.reserving(before.gain), withRaise: countsRaise)
+        && all.stepEquity(party.account) >= min(0, stepEquity)
     }
     // Among supposed changes, only a single fill of a contract can pass in this way.
     guard party.fills.count == 1, let fill = party.fills.first, !all.marks.lots[fill.instrument].isCombo else {
       return false
     }
-    // Without a trusted mark, a good price is an open gain, so it cannot pay the fee.
-    let edge = party.countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
-    guard !party.countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
-      return false
-    }
     func coverIfNoWorse(findsStop: Bool) -> Cover? {
-      let before: Standing = (all.cover(party.account, findsStop: findsStop), gain)
-      let after: Standing = (all.cover(party.account, filling: fill, findsStop: findsStop), gain.saturatingAdding(edge))
-      return isNoWorse(after, than: before, in: all.marks.era) ? after.cover.reserving(after.gain) : nil
+      let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
+      let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(gain)
+      return after.isNoWorse(than: before, withRaise: countsRaise) ? after : nil
     }
     // The stop level is costly to find, and matters only to an account below its maintenance margin.
     guard let after = coverIfNoWorse(findsStop: false) else { return false }
     return after.equity >= after.maintenance || coverIfNoWorse(findsStop: true) != nil
   }
 
-  /// A bad price lowers the equity and the open gain alike, and so would pass if that gain were only set aside. The account could
-  /// then give all of it to an accomplice for one lot. So such a change must also leave it no worse covered at the marks.
-  private func isNoWorse(_ after: Standing, than before: Standing, in era: Era) -> Bool {
-    guard era.keepsOutcomes else { return isNoWorseWithoutGain(after, than: before) }
-    return isNoWorseWithoutGain(after, than: before)
-      && (after.gain >= before.gain || after.cover.isNoWorse(than: before.cover, withRaise: countsRaise))
-  }
-
-  private func isNoWorseWithoutGain(_ after: Standing, than before: Standing) -> Bool {
-    after.cover.reserving(after.gain).isNoWorse(than: before.cover.reserving(before.gain), withRaise: countsRaise)
-  }
-
   /// Whether a party covers its initial margin after the change, with `gain` to spare.
-  private func coversInitial(_ party: Party, and gain: Amount, _ all: inout Portfolios) -> Bool {
+  func coversInitial(_ party: Party, and gain: Amount, _ all: inout Portfolios) -> Bool {
     func excess(_ state: Requirement) -> Amount { countsRaise ? state.excess : state.base.excess }
     guard !party.fills.isEmpty else {
       let needed = gain.saturatingAdding(party.payment)
@@ -150,18 +137,9 @@ public struct SolvencyCheck {
     // The margin has allowed for the fills as resting orders, but not for setting an open gain aside.
     for var order in party.fills where gain > 0 {
       order.fills = false
-      if excess(all.requirement(party.account, with: order)) < gain { return closesDespiteOrders(party, &all) }
+      if excess(all.requirement(party.account, with: order)) < gain { return false }
     }
     return true
-  }
-
-  /// Resting orders do not stop the closing of a position. Their own fills will have to set the gain aside (REDUCE-1).
-  private func closesDespiteOrders(_ party: Party, _ all: inout Portfolios) -> Bool {
-    guard all.marks.era.prefersExits else { return false }
-    guard party.fills.count == 1, let fill = party.fills.first else { return false }
-    let held = all.held(party.account, fill.instrument)
-    let closes = held.signum() == -fill.lots.signum() && abs(fill.lots) <= abs(held)
-    return closes && all.positionsCoverInitial(party.account, beforeAndAfter: fill)
   }
 
   // MARK: The gap allowance

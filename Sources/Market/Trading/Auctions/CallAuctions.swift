@@ -90,6 +90,7 @@ extension Trading {
     for id in tables.auctions.sortedKeys() {
       guard let auction = tables.auctions[id], auction.until <= market.now else { continue }
       guard let number = market.marks.numbers[id], market.pricesPermit(.trade, for: id) else { continue }
+      guard market.mayChangeHands(number) else { continue }
       guard !market.terms.controls.halts(id.underlying) || Mutant.has(.auctionEndsInHalt) else { continue }
       guard ordersLeft > 0 || Mutant.has(.auctionOrdersUncounted) else { return }
       // An auction without orders costs something too.

@@ -18,7 +18,7 @@ extension Trading {
     let start = Int(market.height % UInt64(combos.count)) * Limits.combosSwept % combos.count
     for number in combos[start...] + combos[..<start] where hasOrders(number) {
       let standing = market.priceStanding(of: number)
-      guard market.permits(.trade, standing) else { continue }
+      guard market.permits(.trade, standing), market.mayChangeHands(number) else { continue }
       for side in [Side.buy, .sell] {
         while attemptsLeft > 0, sweepBestOrder(of: number, side, attemptsLeft: &attemptsLeft, in: &market) {}
       }

@@ -64,12 +64,7 @@ extension Trading {
     countTurnover(deal, in: &market)
 
     let takerLots = deal.takerSide.sign * deal.lots
-    if isStepOpen(number, in: market) {
-      // Where the mark is trusted the trade counts at the mark, so that overpaying cannot pass a gain on (CHARGE-1).
-      var pricePerLot = market.marks[number].mark ?? 0
-      if market.countsPrice(of: number) { pricePerLot = deal.price / Limits.pricePerLot }
-      market.portfolios.countInOpenStep((takerLots, number), at: pricePerLot, buyer: deal.taker, seller: deal.maker)
-    }
+    EarlierRules.countInOpenStep(deal, trading: self, in: &market)
     // An option is paid for at once. Entering a future costs nothing.
     let cash = kind.isOption ? deal.takerSide.sign * premium : 0
     let taker: Portfolios.Party = (deal.taker, fees.taker, isResting: deal.isAuction)
@@ -130,9 +125,7 @@ extension Trading {
   ) {
     let instrument = market.marks[number]
     let mark = instrument.mark ?? 0
-    if isStepOpen(number, in: market) {
-      market.portfolios.countInOpenStep((lots, number), at: mark, buyer: taker, seller: giver)
-    }
+    EarlierRules.countInOpenStep((lots, number), from: giver, to: taker, trading: self, in: &market)
     // An option costs its whole value, and a future only what it has gained since its entry.
     let payment = instrument.kind.isOption ? mark * lots : mark * lots - entry
     let interestChange = Self.movePosition(

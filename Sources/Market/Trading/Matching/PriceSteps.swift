@@ -1,8 +1,8 @@
 // Which contracts are in an open price step.
 //
 // A step is the move from one usable price of a contract to the next. If an account defaults, those who gained from the
-// step can be charged for the loss. A step stays open while the contract has no usable price, and the trades of that
-// time count towards its gains (CHARGE-1).
+// step can be charged for the loss. A step stays open while the contract has no usable price, and nothing
+// changes hands in that time (CHARGE-1).
 
 public import MarketState
 

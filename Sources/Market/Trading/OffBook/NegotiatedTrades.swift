@@ -93,7 +93,7 @@ extension Trading {
     guard let mark = market.marks[number].mark, let standing = market.priceStanding(of: id) else {
       throw Rejection(.noMark)
     }
-    guard market.permits(.trade, standing) else { throw Rejection(.stalePrice) }
+    guard market.permits(.trade, standing), market.mayChangeHands(number) else { throw Rejection(.stalePrice) }
     return (number, mark)
   }
 

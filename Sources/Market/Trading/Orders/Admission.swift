@@ -30,6 +30,8 @@ extension Trading {
     if hasEnded(order.timeInForce, order.goodTill, in: market) { throw Rejection(.badTime) }
     if order.postOnly, isContinuous, crosses(order, number, in: market) { throw Rejection(.wouldCross) }
     guard isWithinLimit(order, number, in: market) else { throw Rejection(.outsideBand) }
+    // An order that only rests is welcome while a mark lags, so that makers can follow a fast market (rule 19).
+    if isContinuous, crosses(order, number, in: market), !market.mayChangeHands(number) { throw Rejection(.stalePrice) }
     // An immediate exit adds neither an order nor a holding, so no limit on their number stands in its way (REDUCE-1).
     if isExit, order.timeInForce.isImmediate { return instrument.state }
     try Self.checkAccountLimits(for: order, account, number, in: market)
@@ -102,8 +104,7 @@ extension Trading {
       throw Rejection(.noMark)
     }
     let isReducing = isExit || market.portfolios.lots(account, number).closable(order.side) >= order.quantity
-    let use: PriceUse = isReducing ? .reduce : .trade
-    guard market.permits(use, standing) else { throw Rejection(.stalePrice) }
+    guard market.permitsOrder(on: standing, isReducing: isReducing) else { throw Rejection(.stalePrice) }
     if !isReducing, order.reduceOnly || mustReduce { throw Rejection(.notReducing) }
     guard market.portfolios.hasRoom(account) else { throw Rejection(.tooLarge) }
     if !isReducing {

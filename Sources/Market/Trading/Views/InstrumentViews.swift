@@ -99,6 +99,12 @@ extension Trading {
     guard let age = market.priceAge(id), age <= Limits.haltAfter, !market.terms.controls.halts(id.underlying) else {
       return .halted
     }
-    return age > Limits.cancelOnlyAfter ? .cancelOnly : state
+    return age > orderPriceAgeMax(under: market.era.rules) ? .cancelOnly : state
+  }
+
+  /// The oldest price on which any order is accepted (rule 19).
+  private static func orderPriceAgeMax(under rules: ProtocolRules) -> Timestamp {
+    guard rules.tradesOnlyOnUsablePrices else { return Limits.cancelOnlyAfter }
+    return Limits.freshFor
   }
 }

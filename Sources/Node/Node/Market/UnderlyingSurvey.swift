@@ -131,7 +131,7 @@ struct UnderlyingSurvey {
     guard let standing else { return (condition, self.age, acceptsReducing) = (.unpriced, nil, false) }
     let age = max(0, now - standing.time)
     self.age = age
-    acceptsReducing = standing.permits(.reduce, at: now, under: clearing.rules)
+    acceptsReducing = standing.permitsOrder(isReducing: true, at: now, under: clearing.rules)
     guard !standing.permits(.trade, at: now, under: clearing.rules) else { return }
     condition = age > Limits.haltAfter ? .halted : age > Limits.freshFor ? .stale : .disputed
   }

@@ -58,7 +58,6 @@ import Testing
     for use in [PriceUse.trade, .listing, .irreversible, .liquidation] {
       #expect(!standing.permits(use, at: market.time - 2 * second, under: market.house.rules))
     }
-    #expect(market.house.pricesPermit(.reduce, for: future))
   }
 
   @Test func `DOUBT-1: no strike is listed around an index in doubt`() {
