@@ -1,4 +1,5 @@
-// Scripts for exits (REDUCE-1) and market stops (REDUCE-2). The engine runs beside the model, and rolls each block back once.
+// Scripts for exits, stops and take-profits (REDUCE-1 to REDUCE-6), entries (TRIG-5) and leases (Q3). The engine runs beside the
+// model, and rolls each block back once.
 
 import Clearing
 import Governance
@@ -8,6 +9,7 @@ public enum ExitScenario: CaseIterable, Sendable {
   case stopBesideOffer, closeBesideQuote, ladder, orderThatDoesNotTrade, marginHeldByOrders, marginCall, auction
   case collateralised, linkedOffer, restingBesideBracket, amendedExit, bidAboveBand
   case gap, wideSpread, loneBid, haltAndAuction, closedByHand, reversal, refusal, liquidation, ownEnd
+  case nextPosition, fallingTarget, untradedTarget, entryBeyondMark, deadQuoter, absentOwner
 
   /// The first expectation that fails.
   public func violation() -> String? {
@@ -37,6 +39,12 @@ public enum ExitScenario: CaseIterable, Sendable {
     case .refusal: script.refusal()
     case .liquidation: script.liquidation()
     case .ownEnd: script.ownEnd()
+    case .nextPosition: script.nextPosition()
+    case .fallingTarget: script.fallingTarget()
+    case .untradedTarget: script.untradedTarget()
+    case .entryBeyondMark: script.entryBeyondMark()
+    case .deadQuoter: script.deadQuoter()
+    case .absentOwner: script.absentOwner()
     }
     return market.fault
   }
@@ -77,6 +85,13 @@ private struct ExitScript {
     TriggerOrder(
       order: sale(lots, of: id, at: level * 99 / 100, .ioc, reduceOnly: reduceOnly), source: .mark,
       condition: .atOrBelow, level: usd(level), isMarket: true)
+  }
+
+  /// The same above the market.
+  private func target(_ lots: Quantity, at level: Int64 = 102_000) -> TriggerOrder {
+    var target = stop(lots, at: level)
+    target.condition = .atOrAbove
+    return target
   }
 
   private func send(_ action: Action, gets code: RejectionCode? = nil) {
@@ -352,5 +367,71 @@ private struct ExitScript {
     market.expect(stops.count == 1, "one has reached its height")
     send(.cancel(.client(7)))
     market.expect(stops == [] && held == 1_000, "and the other is cancelled")
+  }
+
+  // MARK: Positions, partners and entries
+
+  func nextPosition() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(1_000)))
+    for lots: Quantity in [-1_000, 1_000] { market.trade(alice, lots, future, with: bob) }
+    bid(1_000, at: 96_900)
+    market.run(2, at: usd(97_000))
+    market.expect(held == 1_000, "a stop does not sell the next position")
+  }
+
+  func fallingTarget() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(target(1_000)))
+    market.run(1, at: usd(102_000))
+    bid(1_000, at: 98_900)
+    market.run(25)
+    market.run(2, at: usd(99_000))
+    market.expect(held == 1_000, "a take-profit does not follow the price down")
+    bid(1_000, at: 101_900)
+    market.run(1, at: usd(102_000))
+    market.expect(held == 0, "and sells when its level is back")
+  }
+
+  func untradedTarget() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.linked(LinkedOrders(kind: .oneCancelsOther, order: nil, triggers: [stop(1_000), target(1_000)])))
+    bid(1, at: 101_900)
+    market.run(1, at: usd(102_000))
+    market.expect(stops.map(\.order.quantity) == [999, 999], "the stop loses what the take-profit has traded")
+  }
+
+  func entryBeyondMark() {
+    let order = sale(1_000, at: 88_000, reduceOnly: false)
+    send(.trigger(TriggerOrder(order: order, source: .mark, condition: .atOrAbove, level: usd(102_000))))
+    market.run(1, at: usd(102_000))
+    bid(1_000, at: 101_000)
+    market.expect(held == 0 && resting == [1_000], "a triggered offer does not rest below the mark")
+  }
+
+  // MARK: Leases
+
+  func deadQuoter() {
+    let quoter = 50
+    market.principals[quoter] = DefaultMarket.id(alice)
+    send(.delegate(Delegation(key: DefaultMarket.key(quoter), scope: .trade, until: 1_000)))
+    market.act(quoter, .lease(span: 3 * Duration64.second))
+    market.act(quoter, .place(sale(7, at: 101_000, reduceOnly: false)))
+    market.expect(resting == [7], "the quoter's offer")
+    for _ in 0..<3 {
+      send(.place(sale(1, at: 110_000, reduceOnly: false)))
+      market.run(1)
+    }
+    market.expect(resting == [1, 1, 1], "the silent key's offer goes, and the owner's orders stay")
+  }
+
+  func absentOwner() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(1_500, reduceOnly: false)))
+    send(.lease(span: Duration64.second))
+    bid(5_000, at: 96_900)
+    market.run(2)
+    market.run(1, at: usd(97_000))
+    market.expect(held == 0, "a stop outlasts the lease, and then only closes")
   }
 }

@@ -19,4 +19,14 @@ import Testing
     #expect(scenario.violation() == nil)
   }
 
+
+  @Test(arguments: [ExitScenario.nextPosition, .fallingTarget, .untradedTarget, .entryBeyondMark])
+  func `REDUCE-4 to REDUCE-6, TRIG-5: a trigger trades only what its owner meant`(scenario: ExitScenario) {
+    #expect(scenario.violation() == nil)
+  }
+
+  @Test(arguments: [ExitScenario.deadQuoter, .absentOwner])
+  func `Q3: a lease ends its own key's orders, and no stop`(scenario: ExitScenario) {
+    #expect(scenario.violation() == nil)
+  }
 }

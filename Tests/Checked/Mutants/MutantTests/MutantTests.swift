@@ -198,6 +198,12 @@ extension Mutant {
     case .optionBandReachesZero: .script { CrisisScenario.optionBands.violation() }
     case .restingOrdersBlockExit: .script { ExitScenario.stopBesideOffer.violation() }
     case .unfilledStopVanishes: .script { ExitScenario.gap.violation() }
+    case .exitOutlivesPosition: .script { ExitScenario.nextPosition.violation() }
+    case .targetChasesMark: .script { ExitScenario.fallingTarget.violation() }
+    case .attemptCancelsPartner: .script { ExitScenario.untradedTarget.violation() }
+    case .triggeredOrderRestsThroughMark: .script { ExitScenario.entryBeyondMark.violation() }
+    case .anyKeyRenewsLease: .script { ExitScenario.deadQuoter.violation() }
+    case .leaseTakesStop: .script { ExitScenario.absentOwner.violation() }
     case .bandNarrowerThanTick: .scripted(.narrowBand)
     case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)
