@@ -51,6 +51,9 @@ struct DefaultBudget: StateTables {
   var unwindings: [AccountIndex: Int] = [:]
   /// The futures that a repair has offered to reopen. No other forced trade may enlarge a position (INV-11).
   var reopened: Set<PositionKey> = []
+  /// The records and positions that the block has read to find its cures, its repairs, their holders and the last debtor. No
+  /// rule depends on it, and it differs between nodes. Tests use it to see that this follows the turns, and not those who wait.
+  var entriesRead: Int = 0
 
   var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
 

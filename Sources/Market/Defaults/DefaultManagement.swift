@@ -161,6 +161,9 @@ extension DefaultManagement {
   /// Whether the last block that this node has executed used up its work for turns, so that more may be due (STOP-8).
   public var hasUsedUpTurns: Bool { !budget.allowsAnotherTurn || budget.slices <= 0 }
 
+  /// How many records and positions the last block that this node has executed read to choose its turns (STOP-15).
+  public var entriesRead: Int { budget.entriesRead }
+
   /// Whether no account is warned, in liquidation, on sale or has a record of tear-ups, and
   /// nothing that an upgrade has left remains to be wound up.
   public func isIdle(in market: MarketState) -> Bool {

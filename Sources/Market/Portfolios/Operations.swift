@@ -166,6 +166,8 @@ extension Portfolios {
     accounts[held.account.offset].grossLots &+= abs(record.quantity) &- abs(held.quantity)
     forgetCover(of: held.account)
     changeSums(of: held, to: record)
+    positionChanges?.append(
+      PositionChange(account: held.account, instrument: held.instrument, before: held.quantity, after: record.quantity))
     held.quantity = record.quantity
     held.entry = record.entry
     held.slot = slot

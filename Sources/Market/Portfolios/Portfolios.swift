@@ -154,6 +154,8 @@ public struct Portfolios: Sendable {
   /// The values, open gains and gap losses of all accounts' positions.
   var positionCache: PositionCache = PositionCache()
   var watch: MarginWatch = MarginWatch()
+  /// Nil unless another part has asked for the changes of positions.
+  var positionChanges: [PositionChange]?
   var scenarioSums: ScenarioSums = ScenarioSums()
   var unpaid: UnpaidPositions = UnpaidPositions()
   /// The accounts that have changed since their gap debts were recorded. The list is empty between blocks.

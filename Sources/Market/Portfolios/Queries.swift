@@ -97,15 +97,6 @@ extension Portfolios {
     return store.all.filter { $0.quantity != 0 && isWanted[$0.instrument.offset] }
   }
 
-  /// Two lists for each instrument number: its short holders and then its long ones, with their lots without a sign.
-  public var holders: [[(lots: Quantity, account: AccountIndex)]] {
-    var lists = [[(lots: Quantity, account: AccountIndex)]](repeating: [], count: 2 * marks.instruments.count)
-    for held in store.all where held.quantity != 0 {
-      lists[2 * held.instrument.offset + (held.quantity > 0 ? 1 : 0)].append((abs(held.quantity), held.account))
-    }
-    return lists
-  }
-
   /// An account's open orders, with one element for each wanted instrument in which it has any.
   public func orders(of account: AccountIndex, where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [OpenOrders] {
     self[account].holdings.compactMap {

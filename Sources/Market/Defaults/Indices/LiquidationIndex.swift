@@ -17,6 +17,8 @@ struct LiquidationIndex: Sendable {
   private(set) var cures: Set<AccountIndex> = []
   /// The other traders in liquidation, ranked by the round in which the house last acted on them.
   private(set) var slices: AccountOrder = AccountOrder()
+  /// The accounts that may yet repay what others have paid for them, all with the rank zero.
+  private(set) var debtors: AccountOrder = AccountOrder()
 
   subscript(account: AccountIndex) -> LiquidationRecord? {
     guard account.offset < slots.count, slots[account.offset] >= 0 else { return nil }
@@ -57,6 +59,7 @@ struct LiquidationIndex: Sendable {
     entries[Int(slot)] = entry
     slots += repeatElement(-1, count: max(0, account.offset + 1 - slots.count))
     slots[account.offset] = slot
+    if record.mayRepay { debtors.insert(RankedAccount(rank: 0, account: account)) }
     guard record.stage != .warned else { return }
     if isPool {
       pools.insert(account)
@@ -71,6 +74,7 @@ struct LiquidationIndex: Sendable {
     guard let (account, record) = entries[Int(slot)] else { return }
     entries[Int(slot)] = nil
     slots[account.offset] = -1
+    if record.mayRepay { debtors.remove(RankedAccount(rank: 0, account: account)) }
     guard record.stage != .warned else { return }
     pools.remove(account)
     cures.remove(account)

@@ -17,6 +17,7 @@ private struct ValuationBasis: Equatable, Sendable {
   }
 
   private let epoch: UInt64
+  private let era: Era
   private let terms: LiquidationParameters
   private let reliefs: Int
   /// Time alone can change these, in a block without prices.
@@ -24,6 +25,7 @@ private struct ValuationBasis: Equatable, Sendable {
 
   init(trading: borrowing Trading, in market: borrowing MarketState) {
     epoch = market.portfolios.valuationEpoch
+    era = market.era
     terms = market.terms.liquidation
     reliefs = market.reliefs.count
     for group in market.marks.groups {
@@ -43,8 +45,9 @@ struct Worklists: StateTables {
   var reviews: ReviewQueue = ReviewQueue()
   /// The accounts that have changed since `reviews` last followed them. Nil if the queue has to be listed anew.
   var changedSinceListing: [AccountIndex]?
-  /// For accounts whose cure is due: their firm equity less their stop level (STOP-8).
-  var aboveStop: [AccountIndex: Int128] = [:]
+  var cures: CureQueue = CureQueue()
+  /// It depends on no prices, and is kept while blocks use up their work for cures.
+  var holders: HolderIndex = HolderIndex()
   /// No account before this place in `liquidations.slices` holds anything that a turn above the stop level may sell. A grace or
   /// a stale price can leave very many such accounts at the head of the queue.
   var slicesPassedOver: RankedAccount?
@@ -65,12 +68,17 @@ struct Worklists: StateTables {
       guard let record = liquidations[account] else { continue }
       slicesPassedOver = slicesPassedOver.map { min($0, RankedAccount(rank: record.acted, account: account)) }
     }
-    if !aboveStop.isEmpty { for account in changed { aboveStop[account] = nil } }
+    cures.noteChanges(of: changed)
   }
 
   /// At the end of a block, forgets what no later block will ask for.
-  mutating func endBlock(hasBacklog: Bool, in market: inout MarketState) {
-    guard basis != nil, !hasBacklog else { return }
+  mutating func endBlock(hasBacklog: Bool, mayHaveCuresLeft: Bool, in market: inout MarketState) {
+    if holders.isListed {
+      if mayHaveCuresLeft { holders.follow(&market.portfolios) } else { holders.forget(&market.portfolios) }
+    }
+    guard basis != nil else { return }
+    if liquidations.cures.isEmpty { cures = CureQueue() }
+    guard !hasBacklog else { return }
     changedSinceListing = nil
     if liquidations.slices.isEmpty { slicesPassedOver = nil }
     if liquidations.cures.isEmpty, slicesPassedOver == nil { forgetFigures(in: &market) }
@@ -79,7 +87,7 @@ struct Worklists: StateTables {
   mutating func forgetFigures(in market: inout MarketState) {
     basis = nil
     changedSinceListing = nil
-    aboveStop = [:]
+    cures = CureQueue()
     slicesPassedOver = nil
     _ = market.portfolios.takeChangedAccounts(more: false)
   }
@@ -101,13 +109,14 @@ extension DefaultManagement {
   public mutating func load(_ unloaded: Unloaded, in market: inout MarketState) {
     repairs.reload()
     worklists.forgetFigures(in: &market)
+    worklists.holders.forget(&market.portfolios)
     worklists.liquidations.follow(unloaded.liquidations, of: liquidations, in: &market.portfolios)
   }
 
   /// Call it before the tables are sealed, which forgets what the block has changed.
   public mutating func endBlock(in market: inout MarketState) {
     indexLiquidations(in: &market)
-    worklists.endBlock(hasBacklog: hasReviewBacklog, in: &market)
+    worklists.endBlock(hasBacklog: hasReviewBacklog, mayHaveCuresLeft: !budget.allowsAnotherTurn, in: &market)
   }
 
   /// Brings the index up to the table. No savepoint may be open, because the index would not follow a return to it.

@@ -76,6 +76,16 @@ struct ReviewScreen {
     return bounds.sureEquity >= bounds.stopMax && bounds.equity < bounds.maintenanceMin
   }
 
+  /// Whether bounds show that a review would change nothing for a debtor that waits for its cure: it has nothing to repay from, and
+  /// still needs margin. After a gap that holds for most accounts in every round.
+  func isIdleDebtor(_ account: AccountIndex, record: LiquidationRecord?, in market: inout MarketState) -> Bool {
+    guard usesBounds, let record, record.isUrgent, record.covered > 0, market.portfolios.record(account).marginCall,
+      !market.reliefs.contains(market.portfolios[account].key),
+      let bounds = market.portfolios.bounds(of: account, isClose: true)
+    else { return false }
+    return bounds.equity <= 0 && bounds.maintenanceMin > 0
+  }
+
   // MARK: The order
 
   static func ranked(_ account: AccountIndex, _ record: LiquidationRecord?, in market: inout MarketState)

@@ -104,6 +104,7 @@ struct SpreadReviews {
         candidates.append(candidate)
       case .doubtful:
         doubtful.append(account)
+        if screen.isIdleDebtor(account, record: record, in: &market) { continue }
         if hasNewPrices, ReviewScreen.cannotWait(account, defaults: defaults, trading: trading, in: &market) {
           chosen.append(account)
         } else {

@@ -159,6 +159,10 @@ extension LiquidationRecord {
   /// Whether a cure is due.
   var isUrgent: Bool { stage.rawValue >= LiquidationStage.backstop.rawValue }
 
+  /// Whether others have paid for the account, and it may yet recover something for them. One in the stage `debt` has neither
+  /// positions nor money, and can stay for ever.
+  var mayRepay: Bool { covered > 0 && stage != .debt }
+
   /// Whether a turn has been counted. The cure of a victim of another's default does not count.
   var hasBegun: Bool { turns != 0 || insolventTurns != 0 }
 

@@ -2,8 +2,8 @@
 //
 // The holders of the opposite side stand in a queue, the largest first. Unlike pro-rata shares, a queue touches few of them.
 // It is gone through up to three times, and each pass asks for lots that hurt more. Holders whose repair would have to
-// wait are left out of those passes, and three more follow for them (STOP-16). Listing the holders reads all positions,
-// so the queues serve all of a block's tear-ups, and each tear-up goes on where the one before it stopped.
+// wait are left out of those passes, and three more follow for them (STOP-16). The holders are listed for
+// all of a block's tear-ups, and each tear-up goes on where the one before it stopped.
 
 import Primitives
 import Trading
@@ -27,18 +27,29 @@ struct HolderQueues {
     case any
   }
 
+  /// How far the tear-ups have come in one queue.
+  private struct Progress {
+    var passesMade: Int = 0
+    /// The place of the holder that is asked next.
+    var cursor: AccountOrder.Cursor? = .start
+  }
+
   /// A holder that cannot spare all the lots that are wanted is asked for a half, a quarter and an eighth of them.
   private static let requestDivisors: [Quantity] = [1, 2, 4, 8]
   /// Listing the holders counts one unit of work for so many positions, up to `listingWorkMax` (STOP-8).
   private static let positionsPerUnitOfWork: Int = 64
   private static let listingWorkMax: Int = 4_096
 
-  /// Two queues for each instrument, as in `Portfolios.holders`: its short holders, and then its long ones.
-  private var queues: [[(lots: Quantity, account: AccountIndex)]] = []
-  /// For each queue that has been sorted: how many holders it has moved past, over all passes.
-  private var cursors: [Int: Int] = [:]
+  private var index: HolderIndex = HolderIndex()
+  /// By side of `index`. Nil until the holders have been listed for these tear-ups.
+  private var progress: [Int: Progress]?
   private var closed: [AccountIndex: [Portfolios.Lots]] = [:]
   private var hedges: [AccountIndex: HedgesBefore] = [:]
+
+  /// Takes the index out of the worklists, so that it changes in place, until `returnIndex`.
+  init(borrowingIndexOf worklists: inout Worklists) { swap(&index, &worklists.holders) }
+
+  mutating func returnIndex(to worklists: inout Worklists) { swap(&index, &worklists.holders) }
 
   /// Returns what holders have lost since the last call, oldest account first.
   mutating func takeLosses() -> [Loss] {
@@ -56,10 +67,9 @@ struct HolderQueues {
     guard left > 0 else { return }
 
     // There are no queues yet, or sales have made new holders since they were listed.
-    queues = market.portfolios.holders
-    cursors = [:]
-    let positions = queues.reduce(0) { $0 + $1.count }
-    budget.cures -= min(Self.listingWorkMax, positions / Self.positionsPerUnitOfWork)
+    budget.entriesRead += index.follow(&market.portfolios)
+    progress = [:]
+    budget.cures -= min(Self.listingWorkMax, index.positions / Self.positionsPerUnitOfWork)
     _ = close(left, of: number, for: debtor, budget: &budget, trading: &trading, in: &market)
   }
 
@@ -69,26 +79,26 @@ struct HolderQueues {
     trading: inout Trading, in market: inout MarketState
   ) -> Quantity {
     let holderSign = -market.portfolios.held(debtor, number).signum()
-    let side = 2 * number.offset + (holderSign > 0 ? 1 : 0)
-    guard side < queues.count, !queues[side].isEmpty else { return lots }
-    if cursors[side] == nil {
-      queues[side].sort { $0.lots != $1.lots ? $0.lots > $1.lots : $0.account < $1.account }
-    }
-
-    let queue = queues[side]
-    var cursor = cursors[side] ?? 0
+    let side = HolderIndex.side(of: holderSign, in: number)
+    guard progress != nil else { return lots }
+    let queue = index.holders(of: side)
+    var reached = progress?[side] ?? Progress()
     var left = lots
     let passes = Pass.allCases
-    while left > 0, cursor / queue.count < Self.passCount(in: market) {
-      let pass = passes[cursor / queue.count % passes.count]
-      let holder = queue[cursor % queue.count].account
+    while left > 0, reached.passesMade < Self.passCount(in: market) {
+      var behind = reached.cursor
+      guard let holder = queue.next(at: &behind)?.account else {
+        reached = Progress(passesMade: reached.passesMade + 1)
+        continue
+      }
+      let pass = passes[reached.passesMade % passes.count]
       // The holder may have sold, or even changed sides, since it was listed.
       let wanted = min(left, holderSign * market.portfolios.held(holder, number))
       // Lots that go back to a holder that has just been repaired may only go round in a circle, so it is asked last.
       let isAsked = pass != .affordable || budget.unwindings[holder] == nil
       var given = Self.lotsSpared(
         upTo: isAsked ? wanted : 0, of: number, by: holder, pass, trading: trading, in: &market)
-      if given > 0, cursor / queue.count < passes.count,
+      if given > 0, reached.passesMade < passes.count,
         Self.isAskedLast(holder, for: (holderSign * given, number), trading: trading, in: market)
       {
         given = 0
@@ -99,10 +109,10 @@ struct HolderQueues {
         left -= given
       }
       // A holder that has met a request in full may have more, so the next tear-up asks it again.
-      if left > 0 { cursor += 1 }
+      if left > 0 { reached.cursor = behind }
       budget.cures -= 1
     }
-    cursors[side] = cursor
+    progress?[side] = reached
     return left
   }
 

@@ -92,20 +92,30 @@ struct RepairRecord: TableRecord {
   }
 }
 
+/// An open repair that has had no attempt since it became due. The oldest account comes first.
+struct UntriedRepair: Comparable, Sendable {
+  let holder: AccountIndex
+  let underlying: UnderlyingID
+
+  static func < (a: Self, b: Self) -> Bool { (a.holder, a.underlying) < (b.holder, b.underlying) }
+}
+
 struct RepairRecords: StateTables {
   /// A small excess and the repairs' cost are forgotten so long after the holder's latest tear-up.
   private static let memory: Timestamp = Duration64.day
 
   private var table: Table<RepairKey, RepairRecord> = Table(id: TableID(131), since: 6)
-  /// False only if every open repair has been tried. It is derived, and spares blocks without prices a pass over the table.
-  private var mayHaveUntried: Bool = true
+  /// It is derived, and spares blocks without prices a pass over the table. It is as new as the last call of `listDue`.
+  private(set) var untried: SortedSet<UntriedRepair> = SortedSet()
+  /// The records that have changed since then. Nil if the whole table has to be read.
+  private var changed: [RepairKey]?
 
   init() {}
 
   mutating func list(_ visitor: inout some TableVisitor) { _ = visitor.list(&table) }
 
   /// Call it when the table has been rolled back or loaded.
-  mutating func reload() { mayHaveUntried = true }
+  mutating func reload() { changed = nil }
 
   var count: Int { table.count }
 
@@ -113,7 +123,7 @@ struct RepairRecords: StateTables {
 
   /// Stores a record, or removes one that says nothing.
   mutating func put(_ record: RepairRecord, for key: RepairKey) {
-    if record.isOpen, record.triedAt == 0 { mayHaveUntried = true }
+    if record.isOpen || table[key]?.isOpen == true { changed?.append(key) }
     let isKept = record.isOpen || !record.earlierExcess.isEmpty || record.cost > 0
     if isKept { table.put(record, for: key) } else { table.remove(key) }
   }
@@ -138,26 +148,45 @@ struct RepairRecords: StateTables {
     return record.triedAt == 0 || (Self.hasNewPrices(in: market) && record.triedAt < market.height)
   }
 
-  /// The holders whose repairs an earlier block had no work left for, oldest account first, and those whose repairs are tried
-  /// again, beginning with the one that has waited longest. It also forgets the records that are old enough.
-  mutating func listDue(in market: MarketState) -> (untried: [AccountIndex], waiting: [AccountIndex]) {
+  /// Brings `untried` up to the table. With new prices, it also returns the holders whose repairs are tried again, beginning with
+  /// the one that has waited longest, and forgets the records that are old enough.
+  mutating func listDue(entriesRead: inout Int, in market: MarketState) -> [AccountIndex] {
+    defer { changed = [] }
+    guard let changed, !Self.hasNewPrices(in: market) else {
+      entriesRead += table.count
+      return listAll(in: market)
+    }
+    entriesRead += changed.count
+    for key in changed {
+      guard let holder = market.portfolios.find(key.holder) else { continue }
+      let repair = UntriedRepair(holder: holder, underlying: key.underlying)
+      untried.remove(repair)
+      if let record = table[key], record.isOpen, record.triedAt == 0 { untried.insert(repair) }
+    }
+    return []
+  }
+
+  private mutating func listAll(in market: MarketState) -> [AccountIndex] {
+    untried = SortedSet()
+    guard table.count > 0 else { return [] }
     let hasNewPrices = Self.hasNewPrices(in: market)
-    guard table.count > 0, mayHaveUntried || hasNewPrices else { return ([], []) }
-    var open: [(triedAt: Height, holder: AccountIndex)] = []
+    var found: [UntriedRepair] = []
+    var waiting: [RankedAccount] = []
     var outdated: [RepairKey] = []
     table.forEach { key, _, record in
-      if record.isOpen {
-        if let holder = market.portfolios.find(key.holder) { open.append((record.triedAt, holder)) }
-      } else if hasNewPrices, market.now - Self.memory >= record.tornUpAt {
-        outdated.append(key)
+      if !record.isOpen {
+        if hasNewPrices, market.now - Self.memory >= record.tornUpAt { outdated.append(key) }
+      } else if let holder = market.portfolios.find(key.holder) {
+        if record.triedAt == 0 {
+          found.append(UntriedRepair(holder: holder, underlying: key.underlying))
+        } else if hasNewPrices {
+          waiting.append(RankedAccount(rank: record.triedAt, account: holder))
+        }
       }
     }
     for key in outdated.sorted(by: { ($0.holder, $0.underlying) < ($1.holder, $1.underlying) }) { table.remove(key) }
-
-    open.sort { $0 < $1 }
-    let untried = open.prefix { $0.triedAt == 0 }.map(\.holder)
-    mayHaveUntried = !untried.isEmpty
-    return (untried, hasNewPrices ? open.dropFirst(untried.count).map(\.holder) : [])
+    untried = SortedSet(sorted: found.sorted())
+    return waiting.sorted().map(\.account)
   }
 
   private static func hasNewPrices(in market: MarketState) -> Bool { market.totals.rounds != market.block.roundsBefore }

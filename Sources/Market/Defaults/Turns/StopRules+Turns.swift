@@ -27,7 +27,8 @@ extension StopRules {
     }
 
     var queue = TurnQueue(ofPools: ofPools, defaults: &defaults, trading: trading, in: &market)
-    var holders = HolderQueues()
+    var holders = HolderQueues(borrowingIndexOf: &defaults.worklists)
+    defer { holders.returnIndex(to: &defaults.worklists) }
     while defaults.budget.allowsAnotherTurn, let (isCure, account) = queue.next(defaults: defaults, in: market) {
       // The debtors have come first, so a winner has its refund before it is judged (CHARGE-8).
       if defaults.budget.recovered > 0, !defaults.owesWaterfall(market.portfolios[account].key) {

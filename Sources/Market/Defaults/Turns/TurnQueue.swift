@@ -10,11 +10,13 @@ import Primitives
 import Trading
 
 struct TurnQueue {
-  private typealias Cure = (rank: Int, aboveStop: Int128, account: AccountIndex)
-
   /// So many turns above the stop level are listed at a time.
   private static let slicesListedMax: Int = 64
 
+  /// Where the traders' cures and the untried repairs go on in their indices. Nil if this queue has none of them.
+  private var nextCure: SortedSet<DueCure>.Cursor?
+  private var nextRepair: SortedSet<UntriedRepair>.Cursor?
+  /// The cures that no index holds: those of pools, and the unwindings of earlier versions.
   private var cures: ArraySlice<AccountIndex> = []
   private var retries: ArraySlice<AccountIndex> = []
   private var slices: ArraySlice<AccountIndex> = []
@@ -35,9 +37,11 @@ struct TurnQueue {
     let candidates = ofPools ? defaults.worklists.liquidations.pools : defaults.worklists.liquidations.cures
     let longestWaiting = defaults.worklists.liquidations.slices.first()
     let hasSlices = !ofPools && longestWaiting?.rank ?? .max < market.currentRound
-    let repairs = ofPools ? (untried: [], waiting: []) : defaults.repairs.listDue(in: market)
-    retries = repairs.waiting[...]
-    guard !candidates.isEmpty || hasSlices || !repairs.untried.isEmpty || defaults.lostHedges.count > 0 else { return }
+    if !ofPools {
+      retries = defaults.repairs.listDue(entriesRead: &defaults.budget.entriesRead, in: market)[...]
+      if !defaults.repairs.untried.isEmpty { nextRepair = .start }
+    }
+    guard !candidates.isEmpty || hasSlices || nextRepair != nil || defaults.lostHedges.count > 0 else { return }
     let contracts = ClosableContracts(trading: trading, in: market)
     self.contracts = contracts
 
@@ -48,17 +52,18 @@ struct TurnQueue {
     }
     listCures(candidates, among: contracts, defaults: &defaults, trading: trading, in: &market)
     EarlierRules.listUnwindings(into: &cures, among: contracts, defaults: defaults, in: market)
-    cures += repairs.untried
     guard hasSlices, contracts.allowSlices else { return }
     unlisted = Self.passOver(among: contracts, defaults: &defaults, trading: trading, in: &market)
     listSlices(defaults: defaults, in: market)
   }
 
-  /// Takes the next turn for which the budget has work left. The index must not have followed the table since `init`.
+  /// Takes the next turn for which the budget has work left. No index may have followed its table since `init`.
   mutating func next(defaults: DefaultManagement, in market: MarketState)
     -> (isCure: Bool, account: AccountIndex)?
   {
+    if let cure = defaults.worklists.cures.order.next(at: &nextCure) { return (true, cure.account) }
     if let account = cures.popFirst() { return (true, account) }
+    if let repair = defaults.repairs.untried.next(at: &nextRepair) { return (true, repair.holder) }
     if defaults.budget.retries > 0, let account = retries.popFirst() { return (true, account) }
     if defaults.budget.slices > sliceWorkFloor {
       if slices.isEmpty { listSlices(defaults: defaults, in: market) }
@@ -84,20 +89,25 @@ struct TurnQueue {
   ) {
     guard !candidates.isEmpty else { return }
     defaults.worklists.validate(trading: trading, in: &market)
-    var due: [Cure] = []
-    for account in candidates {
-      guard let record = defaults.worklists.liquidations[account],
-        Self.mayAct(on: account, record, among: contracts, in: market)
+    let changed = defaults.worklists.cures.removeChanged(in: market.currentRound)
+    // Accounts that are read in their order lie side by side in memory.
+    let accounts = changed?.filter(candidates.contains).sorted() ?? candidates.sorted()
+    defaults.budget.entriesRead += changed?.count ?? accounts.count
+
+    var due: [DueCure] = []
+    for account in accounts {
+      guard let record = defaults.worklists.liquidations[account], contracts.canClosePosition(of: account, in: market)
       else { continue }
-      // A deep crash leaves more cures than a block can do, so their figures are kept for the next.
-      if defaults.worklists.aboveStop[account] == nil {
-        let cover = FirmAccount(account, trading: trading, defaults: defaults, in: &market).cover(in: &market)
-        market.portfolios.leaveCells(of: account)
-        defaults.worklists.aboveStop[account] = Int128(cover.equity) - Int128(cover.stop)
+      if Self.isCureExhausted(of: account, record, among: contracts, in: market) {
+        defaults.worklists.cures.noteExhaustedCure(in: market.currentRound)
+        continue
       }
-      due.append((Self.rank(of: record, in: market), defaults.worklists.aboveStop[account] ?? 0, account))
+      let cover = FirmAccount(account, trading: trading, defaults: defaults, in: &market).cover(in: &market)
+      market.portfolios.leaveCells(of: account)
+      due.append(Self.dueCure(of: account, record, cover, in: market))
     }
-    cures = due.sorted { $0 < $1 }.map(\.account)[...]
+    defaults.worklists.cures.insert(due)
+    nextCure = .start
   }
 
   /// A pool's book may have closed since its review, which changes the equity that counts. So each is valued anew.
@@ -105,21 +115,21 @@ struct TurnQueue {
     _ pools: Set<AccountIndex>, among contracts: ClosableContracts, defaults: DefaultManagement, trading: Trading,
     in market: inout MarketState
   ) {
-    var dueCures: [Cure] = []
+    var dueCures: [DueCure] = []
     var dueSlices: [RankedAccount] = []
     for pool in pools {
-      guard let record = defaults.worklists.liquidations[pool],
-        Self.mayAct(on: pool, record, among: contracts, in: market)
+      guard let record = defaults.worklists.liquidations[pool], contracts.canClosePosition(of: pool, in: market),
+        !Self.isCureExhausted(of: pool, record, among: contracts, in: market)
       else { continue }
       let firm = FirmAccount(pool, trading: trading, defaults: defaults, in: &market)
       let cover = firm.cover(in: &market)
       if record.isUrgent || firm.mustStop(cover) {
-        dueCures.append((Self.rank(of: record, in: market), Int128(cover.equity) - Int128(cover.stop), pool))
+        dueCures.append(Self.dueCure(of: pool, record, cover, in: market))
       } else if record.acted < market.currentRound, !contracts.awaitsGraces(pool, in: market) {
         dueSlices.append(RankedAccount(rank: record.acted, account: pool))
       }
     }
-    cures = dueCures.sorted { $0 < $1 }.map(\.account)[...]
+    cures = dueCures.sorted().map(\.account)[...]
     slices = dueSlices.sorted().map(\.account)[...]
   }
 
@@ -165,17 +175,16 @@ struct TurnQueue {
     return bound
   }
 
-  /// The lower rank is cured first. Debtors lead, so that a winner has its refund before it is judged (CHARGE-8).
-  private static func rank(of record: LiquidationRecord, in market: MarketState) -> Int {
-    guard market.era.protectsBystanders else { return 1 }
-    return record.covered > 0 ? 0 : 1
+  private static func dueCure(
+    of account: AccountIndex, _ record: LiquidationRecord, _ cover: Cover, in market: MarketState
+  ) -> DueCure {
+    let aboveStop = Int128(cover.equity) - Int128(cover.stop)
+    return DueCure(aboveStop: aboveStop, isLeading: isCuredFirst(record, in: market), account: account)
   }
 
-  private static func mayAct(
-    on account: AccountIndex, _ record: LiquidationRecord, among contracts: ClosableContracts, in market: MarketState
-  ) -> Bool {
-    guard contracts.canClosePosition(of: account, in: market) else { return false }
-    return !isCureExhausted(of: account, record, among: contracts, in: market)
+  private static func isCuredFirst(_ record: LiquidationRecord, in market: MarketState) -> Bool {
+    guard market.era.protectsBystanders else { return false }
+    return record.covered > 0
   }
 
   /// Whether a cure has done what it can in this round, and the rest waits for a smile. Another turn would only use up the work of

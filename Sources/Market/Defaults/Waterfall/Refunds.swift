@@ -70,7 +70,9 @@ struct WaterfallPayments: StateTables {
   }
 
   fileprivate mutating func removeAll() {
-    for key in table.sortedKeys() { table.remove(key) }
+    var slots: [Int32] = []
+    table.forEach { _, slot, _ in slots.append(slot) }
+    for slot in slots { table.remove(slot: slot) }
   }
 }
 
@@ -106,16 +108,26 @@ enum Refunds {
     }
   }
 
-  /// Pays the last refunds of a phase, and forgets the payments once no debtor is left who may yet recover anything. One in
-  /// the stage `debt` has neither positions nor money, and can stay for ever.
+  /// Pays the last refunds of a phase, and forgets the payments once no debtor is left who may yet recover anything.
   static func finish(defaults: inout DefaultManagement, in market: inout MarketState) {
     pay(defaults: &defaults, in: &market)
-    guard defaults.payments.count > 0 else { return }
-    var isAnythingOwed = false
-    defaults.liquidations.forEach { _, _, record in
-      if record.covered > 0, record.stage != .debt { isAnythingOwed = true }
+    guard defaults.payments.count > 0, !hasDebtorLeft(defaults: &defaults, in: market) else { return }
+    defaults.payments.removeAll()
+  }
+
+  /// The index does not know this block's turns yet, so it only suggests where to look first.
+  private static func hasDebtorLeft(defaults: inout DefaultManagement, in market: MarketState) -> Bool {
+    var cursor: AccountOrder.Cursor? = .start
+    while let debtor = defaults.worklists.liquidations.debtors.next(at: &cursor)?.account {
+      defaults.budget.entriesRead += 1
+      if defaults.liquidations[market.portfolios[debtor].key]?.mayRepay == true { return true }
     }
-    if !isAnythingOwed { defaults.payments.removeAll() }
+    defaults.budget.entriesRead += defaults.liquidations.count
+    var isAnyLeft = false
+    defaults.liquidations.forEach { _, _, record in
+      if record.mayRepay { isAnyLeft = true }
+    }
+    return isAnyLeft
   }
 
   /// Call it when a liquidation ends. A debtor may itself have paid for an earlier one, and gives up as much of its claim to a

@@ -71,6 +71,7 @@ extension Portfolios {
     recent = nil
     marks.beginEpoch()
     watch.settle(payoffs, in: underlying)
+    positionChanges = nil
     return (count, won)
   }
 
