@@ -821,6 +821,52 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/waiting-deposits:
+    get:
+      operationId: getWaitingDeposits
+      x-listeners: [socket, readOnly, trading]
+      tags: [reads]
+      summary: "Deposits that a lone custodian has booked beyond its daily allowance, and that are not credited yet"
+      parameters:
+        - name: account
+          in: query
+          required: false
+          description: "Only the deposits for this account, which need not be open yet."
+          schema:
+            $ref: "#/components/schemas/AccountText"
+        - name: cursor
+          in: query
+          required: false
+          description: "The `next` of the page before."
+          schema:
+            $ref: "#/components/schemas/Hash"
+        - name: limit
+          in: query
+          required: false
+          description: "Deposits in one page."
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1000
+            default: 200
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "One page, in ascending order of reference."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/WaitingDeposits"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/withdrawals:
     get:
       operationId: getWithdrawals
@@ -834,7 +880,7 @@ paths:
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "At most 1,000 withdrawals, in ascending order of number."
+          description: "At most 1,000 withdrawals, in ascending order of number. After a full page, continue from the last number plus one."
           content:
             application/json:
               schema:
@@ -956,14 +1002,24 @@ paths:
       operationId: listLiquidations
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
-      summary: "Accounts in liquidation, and the funds that back the market"
+      summary: "Accounts in liquidation, in pages, and the funds that back the market"
       parameters:
+        - name: limit
+          in: query
+          required: false
+          description: "Accounts in a page."
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1000
+            default: 1000
+        - $ref: "#/components/parameters/PageCursor"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
       responses:
         "200":
-          description: "Sorted by account. Margins and rewards use current prices."
+          description: "Pages go from the oldest accounts to the newest, and each is sorted by account. Margins and rewards use current prices. Blocks go on while a long page is read, so its rows can be slightly older than its height."
           content:
             application/json:
               schema:
@@ -1216,6 +1272,7 @@ paths:
           description: "Only the packets that this account sent, and the parcels that it owns."
           schema:
             $ref: "#/components/schemas/AccountText"
+        - $ref: "#/components/parameters/PageCursor"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -4363,7 +4420,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
           type: integer
         type:
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, `outageAddOn`, `marketChange`, measure, `validatorChange`, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, `privateBook`, or an event of a swap, link or shard (docs/spec/operations/http.md)."
+          description: "deposit, depositWaiting, depositStopped, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, `outageAddOn`, `marketChange`, measure, `validatorChange`, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, `privateBook`, or an event of a swap, link or shard (docs/spec/operations/http.md)."
           type: string
         account:
           $ref: "#/components/schemas/Hash"
@@ -4391,7 +4448,7 @@ components:
           description: "Either taker or maker."
           type: string
         detail:
-          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope or a change, or the kind of a private book's event."
+          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope or a change, the kind of a private book's event, or the amount of a deposit that waits or was stopped."
           type: string
         outageAddOn:
           description: "Only for that type, whose account is the house's external one."
@@ -6151,6 +6208,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Hash"
+        waitingDeposits:
+          description: "Only in the answer to a submission, and not proven: those of its deposits that wait for their credit."
+          type: array
+          items:
+            $ref: "#/components/schemas/WaitingDeposit"
         remaining:
           description: "Only in the answer to a revocation, and not proven: what the key still has open on the account."
           $ref: "#/components/schemas/RemainingOrders"
@@ -8587,6 +8649,49 @@ components:
           type: string
         signature:
           $ref: "#/components/schemas/Hex"
+    WaitingDeposit:
+      description: "A deposit that the custodian has booked, but that is in no balance yet."
+      type: object
+      required: [reference, number, account, amount, due]
+      properties:
+        reference:
+          $ref: "#/components/schemas/Hash"
+        number:
+          description: "Null if a program has booked it with a reference of its own."
+          type: [integer, "null"]
+        account:
+          $ref: "#/components/schemas/Hash"
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        due:
+          description: "When it is credited, unless it is stopped first. An outage moves this time."
+          $ref: "#/components/schemas/Time"
+    WaitingDeposits:
+      description: "One page of the waiting deposits."
+      type: object
+      required: [deposits, next, allowanceLeft, height, stateRoot, consistency]
+      properties:
+        deposits:
+          description: "Ascending by reference."
+          type: array
+          items:
+            $ref: "#/components/schemas/WaitingDeposit"
+        next:
+          description: "The `cursor` of the next page, or null on the last one."
+          oneOf:
+            - $ref: "#/components/schemas/Hash"
+            - type: "null"
+        allowanceLeft:
+          description: "The largest deposit that a lone custodian could credit at once now. Null where no deposit waits: with funding sources, on a shard, and before protocol version 7."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
     WaterfallEvent:
       type: object
       required: [debtor, layer, payer, amount, height]

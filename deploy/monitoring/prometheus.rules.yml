@@ -342,6 +342,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has no live option source for {{ $labels.underlying }}, and repeats old volatilities"
+      - alert: NovationDepositWaiting
+        # A stolen custodian's key looks just like this, and the deposit is credited unless somebody acts.
+        expr: max(novation_waiting_deposits unless novation_syncing == 1) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} deposits exceed what the custodian can credit at once, and wait"
+          description: "Compare `novation query waiting-deposits` with the bank's statement, and have a quorum correct what is false."
       - alert: NovationUnconfirmedMeasure
         expr: max by (underlying) (novation_unconfirmed_measures unless ignoring (underlying) novation_syncing == 1) > 0
         labels: { severity: page }

@@ -62,6 +62,7 @@ extension ReceiptDocument {
     figures = claimed.figures
     stopWarnings = claimed.stopWarnings
     remaining = claimed.remaining
+    waitingDeposits = claimed.waitingDeposits
     if claimed.orders.count == orders.count {
       for place in orders.indices where orders[place].error != nil {
         orders[place].adoptRule(of: claimed.orders[place])

@@ -718,6 +718,23 @@ tests:
       - { eval_time: 13m, alertname: NovationSurfaceOverdue, exp_alerts: [] }
       - { eval_time: 13m, alertname: NovationSurfaceCarried, exp_alerts: [] }
 
+  - name: a deposit waits, beside a node that replays an old one
+    interval: 1m
+    input_series:
+      - { series: 'novation_waiting_deposits{job="novation",instance="a"}', values: '0 0 2 2 0' }
+      - { series: 'novation_waiting_deposits{job="novation",instance="b"}', values: '5x4' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '1x4' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationDepositWaiting, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationDepositWaiting
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "2 deposits exceed what the custodian can credit at once, and wait"
+              description: "Compare `novation query waiting-deposits` with the bank's statement, and have a quorum correct what is false."
+      - { eval_time: 4m, alertname: NovationDepositWaiting, exp_alerts: [] }
+
   - name: a short limit on carrying pages nobody while surfaces are observed
     interval: 1m
     input_series:

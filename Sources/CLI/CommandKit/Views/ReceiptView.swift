@@ -29,6 +29,10 @@ package enum ReceiptView {
     facts.add("legs", added.legsInWords.map(printable))
     facts.add("stopped by", stoppingRules(of: receipt))
     warn(ofNewAccounts: receipt.newAccounts ?? [], in: &facts)
+    for deposit in receipt.waitingDeposits ?? [] {
+      let wait = "\(HumanText.decimal(deposit.amount)) USD wait until \(HumanText.time(deposit.due))"
+      facts.add("not credited", TextTable.Cell(printable(wait) + "; see `novation query waiting-deposits`", .yellow))
+    }
     if let remaining = receipt.remaining { warn(of: remaining, in: &facts) }
     for warning in receipt.stopWarnings ?? [] {
       facts.add("warning", TextTable.Cell(printable(warning.message), .yellow))

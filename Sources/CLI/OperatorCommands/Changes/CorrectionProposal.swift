@@ -14,7 +14,8 @@ extension ValidatorCommand.Propose {
       commandName: "correction", abstract: "Correct a deposit that was booked with the wrong amount or account.",
       discussion: """
         Repeat the options of the mistyped deposit, and add --new-amount, --new-account or both. The correction \
-        applies in the block after a quorum has approved it.
+        applies in the block after a quorum has approved it. A deposit that still waits is stopped by --new-amount 0, \
+        and credited early by a --new-amount that repeats its amount.
 
         An account that cannot spare the money loses its waiting withdrawals, orders and stops, but keeps its margin. \
         The house's fee account advances the rest, and the account is restricted until it has repaid that.

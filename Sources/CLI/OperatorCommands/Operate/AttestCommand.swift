@@ -62,7 +62,8 @@ struct AttestCommand: AsyncParsableCommand {
         Repeat the options of the mistyped deposit. Its number is then open again, so attest it once more with the \
         right account and amount. With funding sources, both steps need a quorum of validators.
 
-        Once the account has signed, only a quorum can change its deposit: `novation validator propose correction`.
+        Once the account has signed, only a quorum can change a credited deposit: \
+        `novation validator propose correction`. One that still waits can always be reversed.
         """)
     @OptionGroup var deposit: DepositOptions
 

@@ -3,6 +3,9 @@
 // The custodian books 50,000 USD for Alice, but received 500 USD. The correction takes 49,500 USD out of the house, so that the
 // books agree with the bank again. If Alice can spare only 30,000 USD, the fee account advances 19,500 USD and she owes that
 // amount, like a debtor of a resumed chain (DebtCollection.swift). Her positions keep their margin, so no other trader pays.
+//
+// A deposit that still waits has credited nothing, so its correction takes nothing back. It ends the wait and credits the right
+// amount at once. With 0 that stops the deposit, and with the booked amount it releases it early (CUSTODY-13).
 
 public import Defaults
 public import Governance
@@ -22,8 +25,11 @@ extension Custody {
     guard permitted.contains(booked.amount), permitted.contains(corrected.amount) else {
       return MarketChangeFault(.badAmount, "an amount has the wrong sign, or exceeds \(Self.usd(Limits.maxTransfer))")
     }
-    let changes = correction.cashChanges
-    guard !changes.isEmpty else { return MarketChangeFault(.badTerms, "the correction changes nothing") }
+    let credited = creditedEntry(of: correction)
+    let changes = correction.cashChanges(from: credited)
+    guard !changes.isEmpty || credited != booked else {
+      return MarketChangeFault(.badTerms, "the correction changes nothing")
+    }
     guard !corrected.account.isReserved else {
       return MarketChangeFault(.unknownAccount, "the new account is reserved for the house")
     }
@@ -33,7 +39,13 @@ extension Custody {
     for change in changes {
       if let fault = Self.fault(inChanging: change, in: market) { return fault }
     }
-    return Self.fault(inChangingHoldingsBy: corrected.amount - booked.amount, in: market)
+    return Self.fault(inChangingHoldingsBy: corrected.amount - credited.amount, in: market)
+  }
+
+  /// What the booking has put into its account, which is nothing while it waits.
+  private func creditedEntry(of correction: BookingCorrection) -> BookingCorrection.Entry {
+    guard tables.delays[correction.reference] != nil else { return correction.booked }
+    return BookingCorrection.Entry(account: correction.booked.account, amount: 0)
   }
 
   /// The booking must stand exactly as the correction describes it. That is why no correction is applied twice.
@@ -93,7 +105,9 @@ extension Custody {
     _ correction: BookingCorrection, trading: inout Trading, defaults: DefaultManagement, in market: inout MarketState
   ) {
     invariant(fault(in: correction, in: market) == nil, "a faulty correction was applied")
-    for change in correction.cashChanges {
+    let changes = correction.cashChanges(from: creditedEntry(of: correction))
+    stopWaiting(correction.reference, in: &market)
+    for change in changes {
       let account = market.openAccount(change.account)
       if change.amount < 0 {
         raiseCash(-change.amount, in: account, trading: &trading, defaults: defaults, in: &market)
@@ -148,12 +162,12 @@ extension Custody {
 }
 
 extension BookingCorrection {
-  /// What each account gains or loses. Both amounts must be known to be within the limit of transfers.
-  fileprivate var cashChanges: [Entry] {
+  /// What each account gains or loses, after `credited` was paid. Both amounts must be known to be within the limit of transfers.
+  fileprivate func cashChanges(from credited: Entry) -> [Entry] {
     let changes =
-      booked.account == corrected.account
-      ? [Entry(account: booked.account, amount: corrected.amount - booked.amount)]
-      : [Entry(account: booked.account, amount: -booked.amount), corrected]
+      credited.account == corrected.account
+      ? [Entry(account: credited.account, amount: corrected.amount - credited.amount)]
+      : [Entry(account: credited.account, amount: -credited.amount), corrected]
     return changes.filter { $0.amount != 0 }
   }
 }

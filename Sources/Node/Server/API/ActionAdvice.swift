@@ -54,6 +54,11 @@ enum ActionAdvice {
       )
     case (.badAmount, .deposit), (.badAmount, .attest):
       (nil, "Check the amount against the bank's record. The signer's own balance plays no part.")
+    case (.limitReached, .deposit):
+      (
+        "\(Limits.maxWaitingDeposits) deposits wait already, or the house can open no more accounts.",
+        "`novation query waiting-deposits` shows when there is room again. A quorum can raise `instantDepositDollars`."
+      )
     case (.badTime, .lease):
       ("The span is out of range.", "Give at most \(Limits.maxLease / Duration64.second) seconds, or 0 to end it.")
     case (.limitReached, .delegate):

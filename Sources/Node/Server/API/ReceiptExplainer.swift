@@ -39,6 +39,7 @@ final class ReceiptExplainer: Sendable {
     if let warnings = ReceiptWarnings(outcome, of: transaction) {
       // The transaction has executed, so its receipt goes out even if the node is stopping.
       document.newAccounts = try? await warnings.newAccounts(at: receipt.height, api.host)
+      document.waitingDeposits = try? await warnings.waitingDeposits(api.host)
       document.remaining = try? await warnings.remaining(api.host)
     }
     document.payments = await payments(of: receipt, transaction, api.host)

@@ -1,5 +1,5 @@
-// What a sender could overlook: a deposit that opens an account (CUSTODY-11), and the orders that a revoked key leaves (KEY-2).
-// Both are read from the executed state, and are no part of the receipt's proof.
+// What a sender could overlook: a deposit that opens an account (CUSTODY-11) or waits (CUSTODY-13), and the orders that a revoked
+// key leaves (KEY-2). All are read from the executed state, and are no part of the receipt's proof.
 
 import APIModel
 import Clearing
@@ -14,6 +14,8 @@ import Storage
 struct ReceiptWarnings: Sendable {
   private let account: AccountID
   private var credited: Set<AccountID> = []
+  /// The references of a lone custodian's deposits.
+  private var booked: [Digest] = []
   private var revoked: Set<PublicKey> = []
 
   /// Nil unless the transaction credited or revoked something.
@@ -23,7 +25,9 @@ struct ReceiptWarnings: Sendable {
     for place in transaction.actions.indices {
       var isDone: Bool { !outcome.errors.contains { Int($0.action) == place } }
       switch transaction.actions[place] {
-      case .deposit(let deposit) where deposit.amount > 0 && isDone: credited.insert(deposit.account)
+      case .deposit(let deposit) where deposit.amount > 0 && isDone:
+        credited.insert(deposit.account)
+        booked.append(deposit.reference)
       case .attest(.deposit(let source, _, let id, 1...)) where Int(source) < CustodyTerms.maxSources && isDone:
         credited.insert(id)
       case .revoke(let key, _) where isDone: revoked.insert(key)
@@ -44,6 +48,19 @@ struct ReceiptWarnings: Sendable {
       return found
     }
     return found.isEmpty ? nil : found.sorted()
+  }
+
+  func waitingDeposits(_ host: ReplicaHost) async throws -> [WaitingDepositDocument]? {
+    guard !booked.isEmpty else { return nil }
+    let found: [WaitingDepositDocument] = try await host.readSpeculative { replica in
+      var found: [WaitingDepositDocument] = []
+      for reference in booked {
+        guard let record = replica.clearing.custody.tables.delays[reference] else { continue }
+        found.append(WaitingDepositDocument(reference, record))
+      }
+      return found
+    }
+    return found.isEmpty ? nil : found
   }
 
   func remaining(_ host: ReplicaHost) async throws -> RemainingOrdersDocument? {

@@ -1624,6 +1624,27 @@ class Validator(Model):
     attestation_key: str | None = None
 
 
+class WaitingDeposit(Model):
+    """A deposit that the custodian has booked, but that is in no balance yet."""
+
+    reference: str
+    number: int | None
+    account: str
+    amount: Decimal
+    due: datetime
+
+
+class WaitingDeposits(Model):
+    """One page of the waiting deposits."""
+
+    deposits: list[WaitingDeposit]
+    next: str | None
+    allowance_left: Decimal | None
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
+
+
 class WaterfallEvent(Model):
     debtor: str
     layer: int
