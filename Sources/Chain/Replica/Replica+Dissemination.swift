@@ -150,7 +150,9 @@ extension Replica {
 
   /// Nothing is proposed while execution lags too far behind order (CONS-15): the request stays open until it has caught up.
   mutating func answerProposal(at now: Moment) {
-    guard let (view, parent) = proposals.answerable, let parentBlock = blocks[parent] else { return }
+    guard !intermission.isRunning, let (view, parent) = proposals.answerable, let parentBlock = blocks[parent] else {
+      return
+    }
     guard view >= consensus.view else { return proposals.closeRequest() }
     // ASYNC-10: a void block repeats its parent's cut and plans no signature. It names the last block's root, so whoever votes
     // for it knows that it is void.

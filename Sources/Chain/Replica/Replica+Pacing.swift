@@ -17,7 +17,8 @@ extension Replica {
     let (isDue, hasChanged): (Bool, Bool) = proposals.pace(
       waiting, in: consensus.view, under: committee.protocolRules, at: now.monotonic)
     if hasChanged { ordering.stepConsensus(.work(isDue), at: now) }
-    if proposals.releasesRequest(isDue: isDue || now.monotonic >= consensus.heartbeatTime) { answerProposal(at: now) }
+    let isReleased: Bool = proposals.releasesRequest(isDue: isDue || now.monotonic >= consensus.heartbeatTime)
+    if intermission.takeEnd() || isReleased { answerProposal(at: now) }
   }
 
   /// What the next parent's cut lacks, or else what needs a later block.

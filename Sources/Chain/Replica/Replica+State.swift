@@ -35,6 +35,15 @@ extension Replica {
     set { reads.hasParkedReaders = newValue }
   }
 
+  /// PACE-10: from now on an intermission begins after each block that leaves work to later ones.
+  public mutating func allowIntermissions() { intermission.followsDeferredWork = true }
+
+  /// While this is set, no block is proposed or executed. The host calls `settle` after it has cleared it.
+  public var isInIntermission: Bool {
+    get { intermission.isRunning }
+    set { if newValue { intermission.begin() } else { intermission.end() } }
+  }
+
   var scheme: SignatureScheme { identity.scheme }
   /// Height of the ledger's last block.
   var committed: Height { commits.committed }

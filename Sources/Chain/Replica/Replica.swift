@@ -8,7 +8,8 @@
 //  3. answer `verify`, `commit` and `loadBlocks` with their inputs, in any order, each exactly once;
 //  4. deliver messages only from authenticated peers: validators by their index, observers by numbers from the committee's
 //     size on, one for each session; and step again at the latest when `wake` asks for it;
-//  5. stop on `halt`.
+//  5. stop on `halt`;
+//  6. if it allows intermissions, end each soon and call `settle`.
 // A run is its list of inputs: the same list gives the same effects.
 
 public import Clearing
@@ -33,6 +34,7 @@ public struct Replica {
   var mempool: Mempool = Mempool()
   @usableFromInline var ordering: Ordering
   var proposals: ProposalQueue = ProposalQueue()
+  var intermission: Intermission = Intermission()
   var blocks: BlockTree
   @usableFromInline var executor: BlockExecutor
   /// Sealed orders in the final state.

@@ -68,6 +68,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// Kept for its memory.
   private var ready: [Effect] = []
   private let wake: LoopTimer
+  private let intermission: IntermissionTimer
   /// The replica has to settle in the next turn even if no input comes.
   private var isSettleDue: Bool = false
   /// From this size on, checking transactions takes longer than an extra write to each peer.
@@ -154,6 +155,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge
     wake = LoopTimer(loop: loop)
+    intermission = IntermissionTimer(loop: loop)
     submissions = Submissions(loop: loop, metrics: metrics)
     reads = WaitingClients(loop: loop) { $0(.noQuorum) }
     parked = ParkedReads(loop: loop)
@@ -166,6 +168,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   private func connectParts() {
     wake.action = { [weak self] in self?.feed(.tick) }
+    replica.allowIntermissions()
+    intermission.onEnd = { [weak self] in self?.endIntermission() }
     journal.onDurable = { [weak self] in self?.written(releasing: $0) }
     journal.onFailure = { [weak self] in self?.halt("\($0)") }
     committer.onCommitted = { [weak self] in self?.feed(.committed($0)) }
@@ -368,6 +372,14 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let took = Clock.monotonic - began
     metrics.turn.recordNanoseconds(took)
     parked.noteTurn(took: took)
+    if intermission.noteTurn(took: took, isAskedFor: withReplica { $0.isInIntermission }) {
+      replica.isInIntermission = true
+    }
+  }
+
+  private func endIntermission() {
+    replica.isInIntermission = false
+    settleSoon()
   }
 
   private func settleSoon() {
@@ -537,6 +549,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     isHalted = true
     journal.stop()
     wake.cancel()
+    intermission.cancel()
     submissions.giveUpAll()
     reads.expireAll()
     finalityWaiters.giveUpAll()
