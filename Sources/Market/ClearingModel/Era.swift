@@ -10,7 +10,7 @@
 // To read today's rules, skip those guards and those folders. In today's era every question is answered with yes.
 //
 // Why it is not a version number. Most rules begin with the block that activates their version, and `rules` has a flag
-// for each of them. The risk rules of versions 3 to 6 can begin later. A batch of sealed orders executes under the
+// for each of them. The risk and order rules of versions 3 to 7 can begin later. A batch of sealed orders executes under the
 // rules of its close, the solvency check waits until an earlier loss has been shared, the protection of bystanders waits
 // for the end of a grace, and each group waits for the one before it. The rulebook records when each group began, and the
 // era has flags for each.
@@ -29,15 +29,19 @@ public struct Era: Hashable, Sendable {
   public let protectsBystanders: Bool
   /// Whether the risk and order rules of version 6 have begun (MARGIN-9). The flags below name them one by one.
   public let keepsOutcomes: Bool
+  /// Whether the order rules of version 7 have begun, and the triggers and leases of earlier versions have been converted.
+  private let hasExitRules: Bool
 
   public init(
-    rules: ProtocolRules, hasMarginFloor: Bool, checksSolvency: Bool, protectsBystanders: Bool, keepsOutcomes: Bool
+    rules: ProtocolRules, hasMarginFloor: Bool, checksSolvency: Bool, protectsBystanders: Bool, keepsOutcomes: Bool,
+    hasExitRules: Bool
   ) {
     self.rules = rules
     self.hasMarginFloor = hasMarginFloor
     self.checksSolvency = checksSolvency
     self.protectsBystanders = protectsBystanders
     self.keepsOutcomes = keepsOutcomes
+    self.hasExitRules = hasExitRules
   }
 
   /// Whether each expiry's smile also changes its shape by itself in the margin (MARGIN-8).
@@ -50,11 +54,17 @@ public struct Era: Hashable, Sendable {
   public var prefersExits: Bool { keepsOutcomes && rules.prefersExits }
   /// Whether a stop without a limit of the trader's own lasts until its position is closed (REDUCE-2).
   public var retriesStops: Bool { keepsOutcomes && rules.retriesStops }
+  /// Whether stops and take-profits stay until they have traded, and end with their position (REDUCE-2 to REDUCE-6).
+  public var guardsPositions: Bool { hasExitRules && rules.guardsPositions }
+  /// Whether a dead man's switch belongs to one key, and not to the whole account (Q3).
+  public var leasesBelongToKeys: Bool { hasExitRules && rules.leasesBelongToKeys }
+  /// Whether a trigger can be amended (AMEND-2).
+  public var amendsNamedTerms: Bool { hasExitRules && rules.amendsNamedTerms }
 
   /// The era of an engine that has not loaded its state yet.
   public static var first: Era {
     Era(
       rules: ProtocolRules(version: 1), hasMarginFloor: false, checksSolvency: false, protectsBystanders: false,
-      keepsOutcomes: false)
+      keepsOutcomes: false, hasExitRules: false)
   }
 }

@@ -25,7 +25,7 @@ public struct AccountIndex: WordHashable, Comparable, Sendable {
 }
 
 /// It differs between nodes and is reused, so it has no order: rules sort by `InstrumentID`.
-public struct InstrumentIndex: Equatable, Sendable {
+public struct InstrumentIndex: Hashable, Sendable {
   @usableFromInline let raw: Int32
 
   @inlinable public init(_ offset: Int) { raw = Int32(truncatingIfNeeded: offset) }

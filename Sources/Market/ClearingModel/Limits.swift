@@ -76,6 +76,8 @@ public enum Limits {
   public static let maxDestination = 128
   /// Keys that an account lets sign for it.
   public static let maxDelegations = 16
+  /// The leases of one account. A revoked key keeps its lease until that fires, so they can outnumber its keys (Q3).
+  public static let maxLeases: Int = 2 * maxDelegations
   public static let maxPendingWithdrawals = 100_000
   /// CUSTODY-5: of all accounts of one owner.
   public static let maxWithdrawalsOfOwner: UInt32 = 16
@@ -130,8 +132,10 @@ public enum Limits {
   public static let maxTriggersOfAccount = 256
   public static let maxTriggers = 50_000
   public static let maxTriggersFired = 1_024
-  /// Market stops that try again in one block, beside the triggers that fire in it (REDUCE-2).
+  /// Fired stops and take-profits that make an attempt in one block, beside the triggers that fire in it (REDUCE-2).
   public static let maxStopRetries = 1_024
+  /// Once refused attempts have cost a block so much work, exits that were refused before wait for the next round (REDUCE-2).
+  public static let maxRefusedExitWork: Int = 16_384
   /// Resting orders that are ranked at a time, to find those that give way to an exit (REDUCE-1).
   public static let rankedOrdersPerExit = 64
   /// Slices that an iceberg shows one after the other.
@@ -160,9 +164,9 @@ public enum Limits {
 
   /// Oracle: length of a round.
   public static let roundLength: Timestamp = Duration64.second
-  /// Oldest price for anything that increases risk.
+  /// Oldest price on which anything trades.
   public static let freshFor: Timestamp = 3 * Duration64.second
-  /// From this age on an underlying takes cancellations only.
+  /// A longer wait for an index is an outage. Before version 7, a position could be closed on a price of up to this age.
   public static let cancelOnlyAfter: Timestamp = 10 * Duration64.second
   /// From this age on it is halted.
   public static let haltAfter: Timestamp = 60 * Duration64.second

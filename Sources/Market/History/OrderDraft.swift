@@ -19,6 +19,8 @@ struct OrderDraft {
   /// Each fill of a resting order follows one book event, so a second one means that the order was placed or amended.
   private var bookEventsSinceFill: Int = 0
   private var lotsSinceAmendment: Quantity = 0
+  /// Whether an event of this block has given a trigger's terms.
+  private var hasStatedTerms: Bool = false
 
   init(_ entry: OrderEntry, isNew: Bool) {
     self.entry = entry
@@ -61,7 +63,7 @@ struct OrderDraft {
     lotsInBlock &+= lots
     lotsSinceAmendment = (bookEventsSinceFill > 1 ? 0 : lotsSinceAmendment) &+ lots
     bookEventsSinceFill = 0
-    // An open order that trades without a book event is a market stop. It stays open only if an event says so.
+    // An open order that trades without a book event is a fired stop. It stays open only if an event says so.
     if shown == nil { isResting = false }
     changes.insert(.filled)
   }
@@ -71,10 +73,20 @@ struct OrderDraft {
     changes.insert(.triggered)
   }
 
-  /// REDUCE-2: a market stop that has fired is open like a resting order, although it is in no book.
+  /// REDUCE-3: a stop that has fired is open like a resting order, although it is in no book.
   mutating func keepTrying(for remaining: Quantity) {
+    entry.state = .open
     entry.remaining = remaining
     isResting = true
+  }
+
+  /// A take-profit that waits again after its attempt has not been amended. Any other trigger with new terms has.
+  mutating func wait(with terms: TriggerTerms) {
+    entry.state = .waiting
+    entry.remaining = terms.remaining
+    entry.price = terms.price
+    hasStatedTerms = true
+    if changes.isDisjoint(with: [.placed, .triggered]) { changes.insert(.amended) }
   }
 
   /// `remaining` is nil for a trigger, whose event does not give it.
@@ -90,9 +102,9 @@ struct OrderDraft {
     entry.rejection = code
   }
 
-  /// TRIG-6, TRIG-7: the quantity of a waiting trigger follows its order without an event.
+  /// TRIG-6, TRIG-7: before protocol version 7, the quantity of a waiting trigger followed its order without an event.
   mutating func follow(_ parent: OrderEntry) {
-    guard entry.state == .waiting else { return }
+    guard entry.state == .waiting, !hasStatedTerms else { return }
     entry.remaining = parent.linkKind == .oneCancelsOther ? parent.remaining : parent.filled
   }
 

@@ -133,6 +133,7 @@ struct OrderTracker {
     case .triggerCancelled(let id, _, _, let reason): change(id) { $0.cancel(reason, remaining: nil) }
     case .triggerFired(let id, _, _, _): change(id) { $0.fire() }
     case .triggerRetrying(let id, _, _, let remaining): change(id) { $0.keepTrying(for: remaining) }
+    case .triggerChanged(let id, _, _, let terms): change(id) { $0.wait(with: terms) }
     case .triggerRejected(let id, _, _, let code): change(id) { $0.reject(code) }
     default: break
     }

@@ -41,11 +41,14 @@ public struct Rulebook: StateTables {
     /// When the risk rules of version 6 began, and the notice of the margin for smile shapes.
     public internal(set) var smileNotice: Table<SingletonKey, MarginNoticeRecord> = Table(
       id: TableID(128), limit: 1, since: 6)
+    /// When the order rules of version 7 began.
+    public internal(set) var exitRules: Table<SingletonKey, MarginNoticeRecord> = Table(
+      id: TableID(150), limit: 1, since: 7)
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(&amendments), visitor.list(&marginNotice), visitor.list(&controls), visitor.list(&stopNotice),
-        visitor.list(&bystanderRules), visitor.list(&smileNotice)
+        visitor.list(&bystanderRules), visitor.list(&smileNotice), visitor.list(&exitRules)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
@@ -95,6 +98,7 @@ public struct Rulebook: StateTables {
     if let record = tables.stopNotice[key] { excerpt.tables.stopNotice.load(record, for: key) }
     if let record = tables.bystanderRules[key] { excerpt.tables.bystanderRules.load(record, for: key) }
     if let record = tables.smileNotice[key] { excerpt.tables.smileNotice.load(record, for: key) }
+    if let record = tables.exitRules[key] { excerpt.tables.exitRules.load(record, for: key) }
     return excerpt
   }
 

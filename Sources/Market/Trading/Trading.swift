@@ -14,8 +14,8 @@
 // - The *trading band* is the range around the mark price in which the book may trade.
 // - A *trigger* is a stop or take-profit order. It waits outside the book, and uses no margin, until the mark or the
 //   index reaches its level. The house has triggers fired once in each block, after the prices and before the takers.
-//   A fired trigger becomes an ordinary order, and its margin is checked then. A *market stop* has no limit of its own,
-//   and keeps trying until its position is closed.
+//   One that has a position to close keeps trying until it has traded, and ends with that position. Any other becomes an
+//   ordinary order.
 // - An *exit* is a reduce-only order that can trade now. Its account's resting orders give way to it.
 // - A *combo* is an instrument made of several others, its *legs*, which trade together or not at all.
 // - A *quote* is a market maker's post-only bid or offer, which the next quote in that instrument replaces.
@@ -46,7 +46,7 @@
 // - Matching: the match loop, the checks before each fill, forced sales, and what a trade does to cash and positions.
 // - Book: the order books as data structures.
 // - Fees: the fee of a trade, and the tiers by turnover.
-// - Triggers: stop orders, and their links to resting orders.
+// - Triggers: stops and take-profits, their attempts to trade, and their links to resting orders.
 // - Auctions: price bands, and the call auctions that open a book or interrupt it.
 // - Combos: their listing, and their matching against their own book and their legs' books.
 // - Quotes: mass quotes, market maker protection, the dead man's switch, and orders priced in volatility.
@@ -99,12 +99,12 @@ public struct Trading: StateTables {
     public internal(set) var orders: Table<OrderKey, OrderRecord> = Table(id: ClearingTable.orders)
     /// Market makers' protection limits, and how much of them is used.
     public internal(set) var protections: Table<ProtectionKey, ProtectionRecord> = Table(id: TableID(17))
-    /// Dead man's switches, which cancel the orders of an account that falls silent.
+    /// The dead man's switches of whole accounts. From protocol version 7 on, `keyLeases` replaces it.
     public internal(set) var leases: Table<AccountKey, LeaseRecord> = Table(id: TableID(18))
     /// The call auctions that are running, and the opening auctions that wait for a first mark.
     public internal(set) var auctions: Table<InstrumentID, AuctionRecord> = Table(id: TableID(19))
     public internal(set) var combos: Table<InstrumentID, ComboRecord> = Table(id: TableID(20))
-    /// The triggers that have not fired yet, and the market stops that have fired and are still trying.
+    /// The triggers that wait for their levels, and the stops that have fired and are still trying.
     public internal(set) var triggers: Table<OrderKey, TriggerRecord> = Table(id: ClearingTable.triggers)
     /// For a resting order, the triggers whose size follows its fills.
     public internal(set) var links: Table<OrderKey, LinkRecord> = Table(id: ClearingTable.links)
@@ -122,13 +122,16 @@ public struct Trading: StateTables {
     public internal(set) var cooldowns: Table<InstrumentID, CooldownRecord> = Table(id: TableID(57), since: 2)
     /// The delegated key that placed an order or a trigger. This is table 117.
     public internal(set) var signers: OrderSigners = OrderSigners()
+    /// Dead man's switches, which cancel the orders of a key that falls silent.
+    public internal(set) var keyLeases: Table<AccountKey, KeyLeasesRecord> = Table(id: TableID(151), since: 7)
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(busy: &instruments), visitor.list(busy: &orders), visitor.list(&protections),
         visitor.list(&leases), visitor.list(&auctions), visitor.list(&combos), visitor.list(&triggers),
         visitor.list(&links), visitor.list(&icebergs), visitor.list(&acceptances), visitor.list(busy: &turnovers),
-        visitor.list(&volatilities), visitor.list(&listingRules), visitor.list(&cooldowns), visitor.list(&signers)
+        visitor.list(&volatilities), visitor.list(&listingRules), visitor.list(&cooldowns), visitor.list(&signers),
+        visitor.list(&keyLeases)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
@@ -140,6 +143,7 @@ public struct Trading: StateTables {
 
   var orderBooks: OrderBooks = OrderBooks()
   var triggerQueues: TriggerQueues = TriggerQueues()
+  var reducingOrders: ReducingOrders = ReducingOrders()
   var deadlines: TradingDeadlines = TradingDeadlines()
   /// How many of the market's limited combos, volatility orders and triggers each owner has (rule 30).
   var comboPlaces: Places = Places()
@@ -157,6 +161,8 @@ public struct Trading: StateTables {
 
   // MARK: The open block
 
+  /// The positions that the running action has closed, and whose exits are still to be ended (REDUCE-6).
+  var closedPositions: [ClosingSide] = []
   /// The instruments whose state the listing authority has set in this block, even if that was rolled back (HALT-9).
   public internal(set) var restated: Set<InstrumentID> = []
 

@@ -12,7 +12,7 @@ extension ActionTag {
     case .place, .placeInVolatility, .cancel, .amend, .quote, .trigger, .linked, .sealed, .protect, .lease,
       .createCombo, .negotiate, .bid, .backstop, .fund, .transfer, .withdraw, .withdrawFromSource, .cancelWithdrawal,
       .delegate, .delegateUntilTime, .revoke, .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode,
-      .revokeAndCancel, .amendToTotal, .swap, .link, .shard, .delivery, .book:
+      .revokeAndCancel, .amendToTotal, .amendNamed, .swap, .link, .shard, .delivery, .book:
       false
     }
   }

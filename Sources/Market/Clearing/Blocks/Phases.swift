@@ -52,6 +52,7 @@ extension ClearingHouse {
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
     // 6. New prices, with their settlements, margin calls and debts.
     applyPrices(before: input.transactions)
+    trading.endExitsOfClosedPositions(in: &market)
     bookPayoffs(before: input.transactions)
     judgeFund(before: input.transactions)
     if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
@@ -64,6 +65,7 @@ extension ClearingHouse {
     pass(.end, to: interchain)
     takeLiquidationTurns(ofPools: true)
     trading.sweepCombos(in: &market)
+    trading.endExitsOfClosedPositions(in: &market)
     ValidatorActions.endBlock(input, in: &market)
     if !market.seals.isEmpty { SealedOrders.closeQueue(mayClose: input.sealing.mayClose, into: &outcomes, in: &market) }
   }
@@ -134,6 +136,7 @@ extension ClearingHouse {
     settlement.expireInstruments(trading: &trading, in: &market)
     trading.retireCombos(in: &market)
     if !market.block.isHeld { trading.endAuctions(in: &market) }
+    trading.endExitsOfClosedPositions(in: &market)
   }
 
   /// Runs a step of default management as an internal transaction, unless nobody is in default.
@@ -142,6 +145,7 @@ extension ClearingHouse {
     openTransaction()
     let first = market.totals.nextEvent
     step(&defaults, &trading, &market)
+    trading.endExitsOfClosedPositions(in: &market)
     if market.totals.nextEvent > first { progress.forcedEvents.append(first..<market.totals.nextEvent) }
     market.transaction.close()
     // What a backstop provider could not carry is not held against its own commands.

@@ -21,6 +21,7 @@ extension ClearingHouse {
     // After an upgrade, this begins the risk rules that had to wait for the end of a grace, and those that build on them.
     EarlierRules.beginBystanderRules(in: &market)
     EarlierRules.advanceSmileNotice(in: &market)
+    EarlierRules.beginExitRules(trading: &trading, in: &market)
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
     advanceOutageAddOns(ledBy: input.leader)
     correctBookings()

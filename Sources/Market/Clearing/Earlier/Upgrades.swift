@@ -49,4 +49,14 @@ extension EarlierRules {
     market.refreshRates()
     if !isFounded { market.block.hasNewMargins = true }
   }
+
+  /// Begins the order rules of version 7, which build on those of version 6, and converts the triggers and leases.
+  static func beginExitRules(trading: inout Trading, in market: inout MarketState) {
+    guard market.rulebook.awaitsExitRules, market.era.keepsOutcomes else { return }
+    let now = market.now
+    market.rulebook.beginExitRules(at: now)
+    market.refreshRates()
+    trading.convertTriggersToExits(in: &market)
+    trading.handLeasesToKeys(in: market)
+  }
 }

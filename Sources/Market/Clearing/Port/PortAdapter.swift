@@ -21,6 +21,7 @@ extension ClearingHouse {
     var port = HousePort(to: consume self, sender: nil)
     try? handler(step, &port)
     self = port.close()
+    trading.endExitsOfClosedPositions(in: &market)
     market.transaction.close()
   }
 
@@ -60,6 +61,7 @@ extension ClearingHouse {
     }
     if code != nil || port.house.progress.refusal != nil { port.chargeRefusal(of: request) }
     self = port.close()
+    trading.endExitsOfClosedPositions(in: &market)
     // Prices are applied after the cancels, so only a delivery may bring any.
     if code != nil || request.system != .delivery { progress.anchorNews.removeLast(progress.anchorNews.count - news) }
     return (code ?? progress.refusal).map { Rejection($0, by: note.rule, deposit: note.deposit) }

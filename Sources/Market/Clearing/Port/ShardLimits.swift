@@ -51,6 +51,6 @@ enum ShardLimits {
     count += market.portfolios.tables.positions.count + market.portfolios.tables.riskRecords + defaults.bystanderRecords
     let large =
       market.delegations.tables.delegations.count + trading.tables.acceptances.count + trading.tables.volatilities.count
-    return count + largeRecordWeight * large
+    return count + largeRecordWeight * (large + trading.tables.keyLeases.count)
   }
 }

@@ -32,7 +32,7 @@ extension ClearingHouse {
     do throws(Rejection) {
       let (transaction, account) = try admit(input)
       if transaction.actions[0].isSealed, let envelope = transaction.envelope {
-        trading.renewLease(account, in: market)
+        trading.renewLease(of: transaction.signer, account: account, in: market)
         try SealedOrders.enqueue(
           envelope, of: transaction, isValid: input.isSealValid, account: account, defaults: defaults, in: &market)
         return false
@@ -40,7 +40,7 @@ extension ClearingHouse {
       let holder = market.nonceHolder(signer: transaction.signer, account: account)
       market.commands.use(.nonce(transaction.nonce), by: holder)
       if let client = transaction.clientID { market.commands.use(.transaction(client, input.hash), by: holder) }
-      trading.renewLease(account, in: market)
+      trading.renewLease(of: transaction.signer, account: account, in: market)
       market.transaction.verdict = transaction.actions.count == 1 ? input.evidence : nil
       if transaction.actions[0].isPortRequest, let request = transaction.actions[0].portRequest {
         pass(request, of: transaction, hash: input.hash, account: account, to: interchain)
@@ -125,7 +125,9 @@ extension ClearingHouse {
         } else {
           try dispatch(transaction.actions[index], at: place, account: account, signer: transaction.signer)
         }
+        trading.endExitsOfClosedPositions(in: &market)
       } catch {
+        trading.forgetClosedPositions()
         guard let point else {
           market.refuse(transaction.actions[index], at: place, error, account: account)
           continue

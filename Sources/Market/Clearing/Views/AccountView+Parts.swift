@@ -38,7 +38,8 @@ extension AccountView {
       delegations: market.validDelegations(of: id).filter { $0.until > market.height }, owner: subAccount?.owner,
       subAccount: subAccount?.number, subAccounts: market.subAccounts(of: id),
       acceptances: acceptances.filter { $0.until > market.now }, protections: trading.protections(of: id, in: market),
-      lease: trading.tables.leases[AccountKey(id)])
+      lease: trading.tables.keyLeases[AccountKey(id)]?.next ?? trading.tables.leases[AccountKey(id)])
+    view.leases = trading.tables.keyLeases[AccountKey(id)]?.leases ?? []
     if let expiries = market.delegations.tables.keyExpiries[AccountKey(id)] { view.keyExpiries = expiries.times }
     return view
   }

@@ -28,7 +28,8 @@ public struct Valuer {
     let oracle = Oracle().tables
     return [
       EventLog().table.id, rulebook.amendments.id, rulebook.controls.id, rulebook.marginNotice.id,
-      rulebook.stopNotice.id, rulebook.bystanderRules.id, rulebook.smileNotice.id, oracle.feeds.id, oracle.surfaces.id,
+      rulebook.stopNotice.id, rulebook.bystanderRules.id, rulebook.smileNotice.id, rulebook.exitRules.id,
+      oracle.feeds.id, oracle.surfaces.id,
       oracle.smiles.id, oracle.ranges.id,
       oracle.history.id, oracle.anchorHistories.id, OutageTable.addOns, SealQueueTable.status, GovernanceTable.versions,
       GovernanceTable.activations, GovernanceTable.parameters,

@@ -226,6 +226,11 @@ extension EventKind: WireCodable {
       writer.write(account)
       writer.write(instrument)
       writer.write(remaining)
+    case .triggerChanged(let id, let account, let instrument, let terms):
+      writer.write(id)
+      writer.write(account)
+      writer.write(instrument)
+      writer.write(terms)
     case .triggerRejected(let id, let account, let instrument, let code):
       writer.write(id)
       writer.write(account)
@@ -356,6 +361,10 @@ extension EventKind: WireCodable {
       self = .triggerRetrying(
         try reader.read(), account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader),
         remaining: try reader.read())
+    case .triggerChanged:
+      self = .triggerChanged(
+        try reader.read(), account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader),
+        try TriggerTerms(from: &reader))
     case .triggerRejected:
       self = .triggerRejected(
         try reader.read(), account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader),

@@ -40,6 +40,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case triggerRejected = 31
   case triggerCancelled = 32
   case triggerRetrying = 61
+  case triggerChanged = 70
   case subAccountOpened = 37
   case positionsTransferred = 38
   case gainPaid = 39
@@ -74,6 +75,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
     case .settlementSpread, .measure: 4
     case .validatorChange: 5
     case .triggerRetrying: 6
+    case .triggerChanged: 7
     case .depositWaiting: 7
     }
   }
@@ -116,6 +118,7 @@ extension EventKind {
     case .triggerRejected: .triggerRejected
     case .triggerCancelled: .triggerCancelled
     case .triggerRetrying: .triggerRetrying
+    case .triggerChanged: .triggerChanged
     case .subAccountOpened: .subAccountOpened
     case .positionsTransferred: .positionsTransferred
     case .gainPaid: .gainPaid

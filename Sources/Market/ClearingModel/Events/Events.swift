@@ -211,10 +211,13 @@ public enum EventKind: Hashable, Sendable {
   case triggerFired(OrderID, account: AccountID, instrument: InstrumentID, price: Price)
   /// The order of a trigger that fired was refused.
   case triggerRejected(OrderID, account: AccountID, instrument: InstrumentID, RejectionCode)
-  /// A trigger went without firing, or a market stop went before it had traded all of its lots.
+  /// A trigger went without firing, or an exit went before it had traded all of its lots.
   case triggerCancelled(OrderID, account: AccountID, instrument: InstrumentID, CancelReason)
-  /// A market stop has fired or traded, and goes on trying to trade the lots that remain (REDUCE-2).
+  /// A stop has fired or traded, and goes on trying to trade the lots that remain (REDUCE-3).
   case triggerRetrying(OrderID, account: AccountID, instrument: InstrumentID, remaining: Quantity)
+  /// A trigger waits with these terms: it was amended, has followed its order or its partner, or is a take-profit that has
+  /// traded a part. For a stop that has fired, `triggerRetrying` follows.
+  case triggerChanged(OrderID, account: AccountID, instrument: InstrumentID, TriggerTerms)
   /// A bond was posted or released by its owner (`change`), and is now this; what is slashed stands in `offence`.
   case bond(account: AccountID, change: Amount, amount: Amount)
   /// A validator was punished.

@@ -100,6 +100,37 @@ public enum CancelSelector: Hashable, Sendable {
   case triggers
   /// Those with this label, which is not 0.
   case label(UInt32)
+  /// Only the orders that rest in a book, so that stops go on guarding their positions.
+  case resting(RestingScope)
+}
+
+/// The resting orders that a cancel names. Each case means what the `CancelSelector` of that name does, without the triggers.
+public enum RestingScope: Hashable, Sendable {
+  case instrument(InstrumentID)
+  case underlying(UnderlyingID)
+  case expiry(UnderlyingID, Timestamp)
+  case side(Side)
+
+  /// Nil for a selector that has no such scope.
+  public init?(_ selector: CancelSelector) {
+    switch selector {
+    case .instrument(let id): self = .instrument(id)
+    case .underlying(let id): self = .underlying(id)
+    case .expiry(let underlying, let expiry): self = .expiry(underlying, expiry)
+    case .side(let side): self = .side(side)
+    case .order, .client, .all, .quotes, .triggers, .label, .resting: return nil
+    }
+  }
+
+  /// The selector that names the same orders, and their triggers too.
+  public var withTriggers: CancelSelector {
+    switch self {
+    case .instrument(let id): .instrument(id)
+    case .underlying(let id): .underlying(id)
+    case .expiry(let underlying, let expiry): .expiry(underlying, expiry)
+    case .side(let side): .side(side)
+    }
+  }
 }
 
 /// Which single order.
@@ -108,25 +139,36 @@ public enum OrderReference: Hashable, Sendable {
   case client(UInt64)
 }
 
-/// A new price and quantity. A smaller quantity at the same price keeps its priority.
+/// New terms for an order or a trigger. What it does not name stays as it is (AMEND-2). A smaller quantity at the same price
+/// keeps its priority.
 public struct AmendOrder: Hashable, Sendable {
   public var order: OrderReference
   /// Lots that shall remain open; 0 for as many as do. With `isTotal`, the lots that the order shall trade in all.
   public var quantity: Quantity
-  public var price: Price
-  /// Whether `quantity` includes what has been filled (AMEND-1). The action's tag carries this, and not its fields.
+  /// The new limit.
+  public var price: Price?
+  /// The new level of a trigger.
+  public var level: Price?
+  /// Whether `quantity` includes what has been filled (AMEND-1).
   public private(set) var isTotal: Bool = false
 
-  public init(order: OrderReference, quantity: Quantity, price: Price) {
+  public init(order: OrderReference, quantity: Quantity, price: Price?, level: Price? = nil) {
     self.order = order
     self.quantity = quantity
     self.price = price
+    self.level = level
   }
 
   /// An amendment whose result does not depend on how much fills while it is on its way (AMEND-1).
-  public init(order: OrderReference, total: Quantity, price: Price) {
-    self.init(order: order, quantity: total, price: price)
+  public init(order: OrderReference, total: Quantity, price: Price?, level: Price? = nil) {
+    self.init(order: order, quantity: total, price: price, level: level)
     isTotal = true
+  }
+
+  /// The one action that encodes it. Only `amendNamed` can omit the price or give a level.
+  public var tag: ActionTag {
+    guard price != nil, level == nil else { return .amendNamed }
+    return isTotal ? .amendToTotal : .amend
   }
 }
 
@@ -251,7 +293,7 @@ public enum Action: Hashable, Sendable {
   /// Up to `Limits.maxQuotes` in a transaction.
   case quote([Quote])
   case protect(Protection)
-  /// All orders end when the account has sent nothing for `span`, real time; 0 ends the lease.
+  /// The signing key's orders end when it has sent nothing for `span`, real time; 0 ends the lease.
   case lease(span: Timestamp)
   /// Makes a book for several contracts at once; orders then name the combo as their instrument.
   case createCombo([ComboLeg])

@@ -76,11 +76,31 @@ extension CancelSelector: WireCodable {
     case .label(let label):
       writer.write(UInt8(8))
       writer.write(label)
+    case .resting(let scope):
+      writer.write(Self.restingByte)
+      writer.write(scope.withTriggers)
     }
   }
 
+  /// Stands before another selector, and limits it to resting orders.
+  private static var restingByte: UInt8 { 9 }
+
   public init(from reader: inout WireReader) throws(WireError) {
-    switch try reader.read(UInt8.self) {
+    let kind: UInt8 = try reader.read()
+    guard kind == Self.restingByte else {
+      try self.init(kind: kind, from: &reader)
+      return
+    }
+    try reader.require(version: 7)
+    let scopeKind: UInt8 = try reader.read()
+    guard let scope = RestingScope(try CancelSelector(kind: scopeKind, from: &reader)) else {
+      throw reader.invalid("scope of resting orders")
+    }
+    self = .resting(scope)
+  }
+
+  private init(kind: UInt8, from reader: inout WireReader) throws(WireError) {
+    switch kind {
     case 0: self = .order(try reader.read())
     case 1: self = .client(try reader.read())
     case 2: self = .instrument(try InstrumentID(from: &reader))
@@ -98,8 +118,9 @@ extension CancelSelector: WireCodable {
   }
 }
 
-extension AmendOrder: WireCodable {
-  public func encode(to writer: inout WireWriter) {
+extension AmendOrder {
+  /// Writes the fields of the action that `tag` names.
+  fileprivate func encode(to writer: inout WireWriter) {
     switch order {
     case .order(let id):
       writer.write(UInt8(0))
@@ -108,18 +129,39 @@ extension AmendOrder: WireCodable {
       writer.write(UInt8(1))
       writer.write(id)
     }
+    if let price, level == nil {
+      writer.write(quantity)
+      writer.write(price)
+      return
+    }
+    writer.write(isTotal)
     writer.write(quantity)
-    writer.write(price)
+    for term in [price, level] {
+      writer.write(term != nil)
+      if let term { writer.write(term) }
+    }
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  fileprivate init(_ tag: ActionTag, from reader: inout WireReader) throws(WireError) {
+    let order: OrderReference
     switch try reader.read(UInt8.self) {
     case 0: order = .order(try reader.read())
     case 1: order = .client(try reader.read())
     default: throw reader.invalid("order reference")
     }
-    quantity = try reader.read()
-    price = try reader.read()
+    let isNamed = tag == .amendNamed
+    let isTotal = isNamed ? try reader.readBool() : tag == .amendToTotal
+    let quantity: Quantity = try reader.read()
+    let hasPrice = isNamed ? try reader.readBool() : true
+    let price = hasPrice ? try reader.read(Price.self) : nil
+    let hasLevel = isNamed ? try reader.readBool() : false
+    let level = hasLevel ? try reader.read(Price.self) : nil
+    if isTotal {
+      self.init(order: order, total: quantity, price: price, level: level)
+    } else {
+      self.init(order: order, quantity: quantity, price: price, level: level)
+    }
+    guard self.tag == tag else { throw reader.invalid("amendment that has a shorter form") }
   }
 }
 
@@ -219,7 +261,7 @@ extension Action: WireCodable {
     switch self {
     case .place(let order): writer.write(order)
     case .cancel(let selector): writer.write(selector)
-    case .amend(let amend): writer.write(amend)
+    case .amend(let amend): amend.encode(to: &writer)
     case .deposit(let deposit): writer.write(deposit)
     case .withdraw(let amount, let destination, let source):
       writer.write(amount)
@@ -278,10 +320,9 @@ extension Action: WireCodable {
     switch tag {
     case .place: self = .place(try PlaceOrder(from: &reader))
     case .cancel: self = .cancel(try CancelSelector(from: &reader))
-    case .amend: self = .amend(try AmendOrder(from: &reader))
-    case .amendToTotal:
-      let fields = try AmendOrder(from: &reader)
-      self = .amend(AmendOrder(order: fields.order, total: fields.quantity, price: fields.price))
+    case .amend: self = .amend(try AmendOrder(.amend, from: &reader))
+    case .amendToTotal: self = .amend(try AmendOrder(.amendToTotal, from: &reader))
+    case .amendNamed: self = .amend(try AmendOrder(.amendNamed, from: &reader))
     case .deposit: self = .deposit(try Deposit(from: &reader))
     case .withdraw:
       self = .withdraw(amount: try reader.read(), destination: try reader.readBytes(limit: Limits.maxDestination))

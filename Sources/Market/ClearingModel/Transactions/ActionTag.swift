@@ -50,8 +50,8 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   /// - Fields: [Protection limits](#market-making)
   /// - Scope: trade; cancel if none is set
   case protect = 14
-  /// - Fields: [`span`](#market-making), at most 24 hours; 0 ends the lease
-  /// - Scope: trade; cancel if none is set
+  /// - Fields: [`span`](#market-making), at most 24 hours; 0 ends the signing key's lease
+  /// - Scope: trade
   case lease = 15
   /// - Fields: [`list<leg>`](#combos-and-firm-quotes), 2 to 8
   /// - Scope: trade
@@ -144,6 +144,10 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   ///   already cancels the order (AMEND-1)
   /// - Scope: trade
   case amendToTotal = 231
+  /// - Fields: The order or trigger as in `amend`; `bool`, whether the `quantity` is a total; `quantity`; `optional<price>`;
+  ///   the trigger's level as `optional<price>`. With a price and no level, use `amend` or `amendToTotal` (AMEND-2)
+  /// - Scope: trade
+  case amendNamed = 232
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -160,6 +164,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
     case .revokeAndCancel: 4
     case .measure: 4
     case .amendToTotal: 6
+    case .amendNamed: 7
     }
   }
 }
@@ -169,7 +174,7 @@ extension Action {
     switch self {
     case .place: .place
     case .cancel: .cancel
-    case .amend(let amendment): amendment.isTotal ? .amendToTotal : .amend
+    case .amend(let amendment): amendment.tag
     case .deposit: .deposit
     case .withdraw(_, _, let source): source == 0 ? .withdraw : .withdrawFromSource
     case .closeWithdrawal: .closeWithdrawal

@@ -23,8 +23,8 @@ public struct TriggerOrder: Hashable, Sendable {
   public var order: PlaceOrder
   public var source: TriggerSource
   public var condition: TriggerCondition
-  /// REDUCE-2: the trader has given no limit. Once it has fired it follows the mark, and keeps trying until the position is
-  /// closed. The order's price then counts only if there is no position to close.
+  /// Whether the trader has given no limit. The order's price then counts only if there is no position to close, or for the
+  /// take-profit of an option on the index (REDUCE-3, REDUCE-4).
   public var isMarket: Bool
   /// 1e-6 USD: per contract for the mark, of the underlying for the index.
   public var level: Price
@@ -85,8 +85,7 @@ extension TriggerSource {
 
   func byte(isMarket: Bool) -> UInt8 { isMarket ? rawValue | Self.marketFlag : rawValue }
 
-  static func read(from reader: inout WireReader) throws(WireError) -> (source: TriggerSource, isMarket: Bool) {
-    let byte: UInt8 = try reader.read()
+  static func decode(_ byte: UInt8, of reader: inout WireReader) throws(WireError) -> (TriggerSource, isMarket: Bool) {
     guard let source = TriggerSource(rawValue: byte & ~marketFlag) else { throw reader.invalid("trigger source") }
     return (source, byte & marketFlag != 0)
   }
@@ -102,7 +101,8 @@ extension TriggerOrder: WireCodable {
 
   public init(from reader: inout WireReader) throws(WireError) {
     order = try PlaceOrder(from: &reader)
-    (source, isMarket) = try TriggerSource.read(from: &reader)
+    let sourceByte: UInt8 = try reader.read()
+    (source, isMarket) = try TriggerSource.decode(sourceByte, of: &reader)
     if isMarket { try reader.require(version: 6) }
     condition = try TriggerCondition(from: &reader)
     level = try reader.read()

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// A trigger that has not fired, or a market stop that has fired and is still trying.
+/// A trigger that waits for its level, or a stop that has fired and is still trying.
 public struct TriggerView: Hashable, Sendable {
   public var id: OrderID
   public var account: AccountID
@@ -14,7 +14,7 @@ public struct TriggerView: Hashable, Sendable {
   /// The trigger, and the open order, that it is linked to.
   public var partner: OrderID?
   public var parent: OrderID?
-  /// REDUCE-2: whether it is a market stop, and the real time at which that has fired.
+  /// REDUCE-3: whether the trader has given no limit, and the real time at which a stop has fired.
   public var isMarket: Bool = false
   public var fired: Timestamp?
 }

@@ -147,8 +147,10 @@ public struct AccountView: Hashable, Sendable {
   public var acceptances: [Acceptance]
   /// Ascending by underlying.
   public var protections: [ProtectionView]
-  /// Q3: nil where none was set.
+  /// Q3: the lease that ends first; nil where none was set.
   public var lease: LeaseRecord?
+  /// Q3: each key's lease, ascending by key.
+  public var leases: [KeyLease] = []
   /// Nil unless it was asked for, and for the house's own accounts and pools.
   public var limits: AccountLimits?
 

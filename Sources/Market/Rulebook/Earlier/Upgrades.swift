@@ -2,7 +2,7 @@
 //
 // Version 3 brought a margin floor (MARGIN-5), version 4 the stop level (STOP-9), and version 6 a margin for the shapes of
 // smiles (MARGIN-9). On a chain that upgrades, each applies to the initial margin at once, and can cause a margin call
-// only after a notice. Version 5 raises no margin, and records only when its rules begin (STOP-14).
+// only after a notice. Versions 5 and 7 raise no margin, and record only when their rules begin (STOP-14).
 //
 // The era follows a record and not the version, because the activating block may be waiting for a batch of sealed
 // orders, and that batch must execute under the rules of its close.
@@ -13,14 +13,15 @@ import Ledger
 public import Primitives
 
 extension Rulebook {
-  /// The era that the records give. It takes four look-ups, so the parts that have the marks read the copy there.
+  /// The era that the records give. It takes five look-ups, so the parts that have the marks read the copy there.
   public var era: Era {
     let key = SingletonKey()
     return Era(
       rules: rules, hasMarginFloor: hasBegun(tables.marginNotice[key], isInRules: rules.marginsBetweenScenarios),
       checksSolvency: hasBegun(tables.stopNotice[key], isInRules: rules.curesAtStopLevel && rules.hasOneSolvencyCheck),
       protectsBystanders: tables.bystanderRules[key]?.isOver ?? isFounded(with: rules.protectsBystanders),
-      keepsOutcomes: hasBegun(tables.smileNotice[key], isInRules: rules.includes(tables.smileNotice.since)))
+      keepsOutcomes: hasBegun(tables.smileNotice[key], isInRules: rules.includes(tables.smileNotice.since)),
+      hasExitRules: hasBegun(tables.exitRules[key], isInRules: rules.includes(tables.exitRules.since)))
   }
 
   /// Whether the rules have a floor whose notice has yet to begin or to end.
@@ -68,6 +69,13 @@ extension Rulebook {
     }
     tables.smileNotice.put(record, for: SingletonKey())
     return true
+  }
+
+  /// Whether the protocol version has the order rules of version 7, and their beginning is not recorded yet.
+  public var awaitsExitRules: Bool { rules.includes(tables.exitRules.since) && tables.exitRules.count == 0 }
+
+  public mutating func beginExitRules(at now: Timestamp) {
+    tables.exitRules.put(MarginNoticeRecord(began: now, isOver: true), for: SingletonKey())
   }
 
   /// The record that replaces `known`, or nil while that notice is still running.

@@ -15,6 +15,7 @@ extension Trading {
   ) -> Quantity {
     guard let numbers = Self.locate(order, known, in: market) else { return 0 }
     market.portfolios.reserve(order.remaining, for: id, order, at: numbers)
+    if order.reduceOnly { reducingOrders.insert(id, closing: ClosingSide(order.side, at: numbers)) }
     let shown = shownLots(id, of: order.remaining)
     return orderBooks.insert(id, order, shown: shown, at: numbers)
   }
@@ -25,6 +26,7 @@ extension Trading {
   ) -> Quantity {
     guard let numbers = Self.locate(order, known, in: market) else { return 0 }
     market.portfolios.reserve(0, for: id, order, at: numbers)
+    if order.reduceOnly { reducingOrders.remove(id, closing: ClosingSide(order.side, at: numbers)) }
     return orderBooks.remove(order, from: numbers.instrument)
   }
 

@@ -51,14 +51,14 @@ extension Trading {
     }
   }
 
-  /// A key that may only cancel can start a lease, but cannot change its span: a longer lease protects less, and a very
-  /// short one is soon over.
+  /// A lease guards only its own key's orders. A key that cannot place any is refused, or it would seem to guard the account.
   private func permitLease(
     _ span: Timestamp, _ terms: Delegation, account: AccountIndex, in market: MarketState
   ) throws(Rejection) {
-    let currentSpan = tables.leases[market.portfolios[account].key]?.span ?? span
-    if terms.scope.contains(.trade) { return }
-    guard terms.scope.contains(.cancel), span == currentSpan else { throw Rejection(.notAuthorized) }
+    guard market.era.leasesBelongToKeys else {
+      return try EarlierRules.permitLease(span, terms, account: account, trading: self, in: market)
+    }
+    guard terms.scope.contains(.trade) else { throw Rejection(.notAuthorized) }
   }
 
   /// A key that may only cancel can set a protection where there is none, but cannot change one.
@@ -74,6 +74,9 @@ extension Trading {
   private func permitAmend(
     _ amend: AmendOrder, _ terms: Delegation, account: AccountIndex, in market: MarketState
   ) throws(Rejection) {
+    if let trigger = trigger(toAmend: amend.order, account, in: market)?.record {
+      return try market.permitTrade(trigger.order.instrument, amend.remainder(of: trigger), terms)
+    }
     let id = try find(amend.order, account, in: market)
     guard let order = tables.orders[OrderKey(id)] else { throw Rejection(.unknownOrder) }
     try market.permitTrade(order.instrument, amend.remainder(of: order), terms)

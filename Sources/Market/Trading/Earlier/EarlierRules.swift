@@ -11,5 +11,7 @@
 //   (MarginChecks.swift), a liquidation order trades at its makers' prices (ForcedSales.swift), and an option's band is as
 //   wide on both sides as its vega gives (BAND-1).
 // - Until the risk rules of version 5 begin, a forced sale pays the taker's fee (ForcedSales.swift).
+// - Before version 7 a trigger knows nothing of the position that it guards (SingleFiring.swift, MarketStops.swift and
+//   TriggerUpgrade.swift), and a dead man's switch belongs to the whole account (AccountLeases.swift).
 
 enum EarlierRules {}

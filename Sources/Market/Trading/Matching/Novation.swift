@@ -71,6 +71,7 @@ extension Trading {
     let maker: Portfolios.Party = (deal.maker, fees.maker, isResting: deal.makerOrder != 0)
     let interestChange = Self.movePosition(
       takerLots, of: number, premium: premium, cash: cash, taker, maker, in: &market)
+    noteClosedPositions(after: takerLots, of: number, to: deal.taker, from: deal.maker, in: market)
     return recordTrade(deal, fees, interestChange: interestChange, in: &market)
   }
 
@@ -131,6 +132,7 @@ extension Trading {
     let interestChange = Self.movePosition(
       -lots, of: number, premium: lots.signum() * entry, cash: -payment, (giver, 0, isResting: false),
       (taker, 0, isResting: false), in: &market)
+    noteClosedPositions(after: lots, of: number, to: taker, from: giver, in: market)
     tables.instruments.update(slot: instrument.slot) { $0.openInterest &+= interestChange }
     let giverID = market.portfolios[giver].id
     let takerID = market.portfolios[taker].id

@@ -1,4 +1,4 @@
-// Changing the price or the quantity of a resting order.
+// Changing the price or the quantity of a resting order. What an amendment does not name stays as it is (AMEND-2).
 //
 // An amendment gives either the lots that shall remain, or the order's new total. They differ if the order trades while the
 // amendment is on its way. Suppose that Alice lowers an order from 1 to 0.9, and 0.5 of it fills first. A remainder of 0.9 lets her
@@ -17,8 +17,10 @@ extension Trading {
   ) throws(Rejection) {
     guard let id = Self.resolve(amendment.order, account, in: market), let resting = tables.orders[OrderKey(id)],
       resting.account == market.portfolios[account].id
-    else { throw Rejection(.unknownOrder) }
+    else { return try amendTrigger(amendment, at: actionIndex, account: account, in: &market) }
+    guard amendment.level == nil else { throw Rejection(.badTrigger) }
     let quantity = amendment.remainder(of: resting)
+    let price = amendment.price ?? resting.price
     guard let number = market.marks.numbers[resting.instrument] else { throw Rejection(.unknownInstrument) }
     let instrument = record(of: number, in: market)
     guard instrument.state.takesOrders else { throw Rejection(.instrumentNotOpen) }
@@ -29,7 +31,7 @@ extension Trading {
     }
     try Self.checkOrderQuantity(quantity, lot: instrument.lot)
 
-    if amendment.price == resting.price, quantity <= resting.remaining {
+    if price == resting.price, quantity <= resting.remaining {
       shrinkOrder(id, resting, to: quantity, in: &market)
       report(resting, id, remaining: quantity, .open, at: actionIndex, in: &market)
       return
@@ -37,7 +39,7 @@ extension Trading {
     guard !tables.links.contains(OrderKey(id)) else { throw Rejection(.linkedOrder) }
     let iceberg = tables.icebergs[OrderKey(id)]
     let display = min(iceberg?.display ?? 0, quantity)
-    let order = resting.replacement(quantity: quantity, price: amendment.price, display: display)
+    let order = resting.replacement(quantity: quantity, price: price, display: display)
     try replace(id, resting, iceberg, with: order, at: actionIndex, numbers: (account, number), in: &market)
   }
 
@@ -96,18 +98,26 @@ extension Trading {
     }
     let shown = shownLots(id, of: quantity)
     market.emit(.book(BookEvent(id, record, shown: shown, level: level)))
-    resizeLinkedTriggers(afterShrinking: id, to: quantity)
+    resizeLinkedTriggers(afterShrinking: id, to: quantity, in: &market)
   }
 }
 
 extension AmendOrder {
   /// The lots that the amendment leaves open. The result is zero only for a total that is filled already, and negative for a
   /// negative quantity, which is refused later.
-  func remainder(of resting: OrderRecord) -> Quantity {
-    // A remainder of zero asks for a new price only.
-    guard isTotal else { return quantity == 0 ? resting.remaining : quantity }
+  private func remainder(open: Quantity, filled: Quantity) -> Quantity {
+    // A remainder of zero leaves the quantity alone.
+    guard isTotal else { return quantity == 0 ? open : quantity }
     if quantity < 0 || Mutant.has(.amendedTotalIgnoresFills) { return quantity }
-    return max(0, quantity - (resting.quantity - resting.remaining))
+    return max(0, quantity - filled)
+  }
+
+  func remainder(of resting: OrderRecord) -> Quantity {
+    remainder(open: resting.remaining, filled: resting.quantity - resting.remaining)
+  }
+
+  func remainder(of trigger: TriggerRecord) -> Quantity {
+    remainder(open: trigger.order.quantity, filled: trigger.attempts.filled)
   }
 }
 

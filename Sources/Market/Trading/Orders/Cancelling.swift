@@ -24,7 +24,7 @@ extension Trading {
     case .client(let clientID):
       let id = try find(.client(clientID), account, in: market)
       cancelOnRequest(id, at: actionIndex, in: &market)
-    case .instrument, .underlying, .all, .expiry, .side, .label, .quotes, .triggers:
+    case .instrument, .underlying, .all, .expiry, .side, .label, .quotes, .triggers, .resting:
       var ids = try Self.restingOrders(of: account, selectedBy: selector, in: market)
       ids.append(contentsOf: triggers(of: account, selector, in: market))
       cancel(all: ids, at: actionIndex, in: &market)
@@ -66,6 +66,7 @@ extension Trading {
     case .side(let side): return market.portfolios.orders(of: account).flatMap { $0.ids(on: side) }
     case .label(let label): return market.portfolios.orders(of: account, labelled: label)
     case .quotes: return market.portfolios.orders(of: account).flatMap(\.quotes)
+    case .resting(let scope): return try restingOrders(of: account, selectedBy: scope.withTriggers, in: market)
     case .triggers, .order, .client: return []
     }
   }
@@ -75,6 +76,7 @@ extension Trading {
     let baseCost = 1 + triggerPlaces.count(market.portfolios[account].owner)
     switch selector {
     case .order, .client: return 0
+    case .resting(let scope): return searchCost(of: scope.withTriggers, account, in: market)
     case .instrument, .triggers, .label: return baseCost
     case .underlying, .all, .expiry, .quotes: return baseCost + market.portfolios[account].holdingCount
     case .side(let side):
@@ -96,17 +98,18 @@ extension Trading {
     orderBooks.endRemovals()
   }
 
-  /// Cancels the orders and triggers of an account in liquidation, and returns how many they were. If they are more
-  /// than `limit`, it cancels none and returns nil.
-  ///
-  /// Reduce-only market stops stay, because a liquidation may close only a part of their position (REDUCE-2).
+  /// Cancels the orders and entries of an account in liquidation, and returns how many it had. If they are more than `limit`,
+  /// it cancels none and returns nil. Exits stay, because a liquidation may close only a part of their position (TRIG-3).
   public mutating func cancelAll(of account: AccountIndex, atMost limit: Int, in market: inout MarketState) -> Int? {
+    guard market.era.guardsPositions else {
+      return EarlierRules.cancelAll(of: account, atMost: limit, trading: &self, in: &market)
+    }
     let orderIDs = market.portfolios.orders(of: account).flatMap(\.ids)
-    let triggerIDs = triggers(of: account, in: market) { !($0.isMarket && $0.order.reduceOnly) }
+    let triggerIDs = triggers(of: account, in: market) { !$0.order.reduceOnly }
     let count = orderIDs.count + triggerIDs.count
     guard count <= limit else { return nil }
     cancelOrders(orderIDs, .liquidation, in: &market)
-    cancelTriggers(triggerIDs, .liquidation, in: &market)
+    keepOnlyExits(among: triggerIDs, .liquidation, in: &market)
     return count
   }
 

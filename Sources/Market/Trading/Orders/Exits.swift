@@ -66,7 +66,7 @@ extension Trading {
     }
   }
 
-  /// Reduce-only orders go first, since they are of no use without the position. Among equals, the one that is least
+  /// An order to which the exit is the alternative goes first. Then come reduce-only orders, since they are of no use without the position. Among equals, the one that is least
   /// likely to trade goes first: the furthest from the market, and then the newest.
   private func nextOrdersToCut(for taker: Taker, in market: MarketState) -> [(id: OrderID, record: OrderRecord)] {
     let newest = market.portfolios.orders(taker.account, taker.instrument)
@@ -75,7 +75,9 @@ extension Trading {
     for id in newest {
       if let record = tables.orders[OrderKey(id)] { orders.append((id, record)) }
     }
+    let alternative = orders.first { tables.links[OrderKey($0.id)]?.triggers.contains(taker.id) == true }?.id
     return orders.sorted { first, second in
+      if first.id == alternative || second.id == alternative { return second.id != alternative }
       if first.record.reduceOnly != second.record.reduceOnly { return first.record.reduceOnly }
       if first.record.price == second.record.price { return first.id > second.id }
       return (first.record.price > second.record.price) == (taker.side == .sell)

@@ -11,8 +11,8 @@ enum OrderOrigin {
   case transaction
   /// A trigger has placed it, and is gone.
   case trigger
-  /// A market stop has sent it, and keeps whatever it does not trade (REDUCE-2).
-  case marketStop
+  /// A stop or a take-profit has sent it, and keeps whatever it does not trade (REDUCE-2).
+  case attempt
 }
 
 extension Trading {
@@ -88,7 +88,8 @@ extension Trading {
     } else if state != .auction {
       match(&taker, in: &market)
     }
-    if taker.remaining > 0, origin != .marketStop { restOrCancel(&taker, order, state: state, in: &market) }
+    if origin == .trigger { order.price = restingPrice(ofTriggered: order, number, in: market) }
+    if taker.remaining > 0, origin != .attempt { restOrCancel(&taker, order, state: state, in: &market) }
     if isExit { makeWay(forExit: taker, replacing: replaced, in: &market) }
     return taker
   }
@@ -109,7 +110,7 @@ extension Trading {
     {
       taker.stopReason = .band
     }
-    if mayRest, !taker.stopped, !makeRoom(for: taker, in: &market) { taker.stopReason = .bookFull }
+    if mayRest, !taker.stopped, !makeRoom(for: taker, at: order.price, in: &market) { taker.stopReason = .bookFull }
 
     if mayRest, !taker.stopped {
       rest(order, taker, in: &market)
@@ -134,12 +135,12 @@ extension Trading {
 
   /// Returns whether the order's side of the book has room for it. A full side still takes a better price, and evicts
   /// the smallest of its worst orders, so that tiny orders do not push out the book's depth (rule 29).
-  private mutating func makeRoom(for taker: Taker, in market: inout MarketState) -> Bool {
+  private mutating func makeRoom(for taker: Taker, at price: Price, in market: inout MarketState) -> Bool {
     let capacity = Limits.bookOrders(besides: tables.orders.count)
     if orderBooks[taker.instrument, taker.side].orders < capacity { return true }
     guard let victim = orderBooks[taker.instrument, taker.side].smallestOrder(amongWorst: Limits.worstBookOrders)
     else { return false }
-    let isBetterPriced = taker.side == .buy ? taker.price > victim.price : taker.price < victim.price
+    let isBetterPriced = taker.side == .buy ? price > victim.price : price < victim.price
     guard isBetterPriced, let record = tables.orders[OrderKey(victim.id)], Self.mayEvict(record, for: taker, in: market)
     else { return false }
     cancelOrder(victim.id, record, .bookFull, in: &market)

@@ -24,6 +24,7 @@ extension Trading {
     let triggers: [Int32]
     let volatilities: [Int32]
     let leases: [Int32]
+    let keyLeases: [Int32]
     let acceptances: [Int32]
 
     /// The tables are `inout` only so that they are not copied.
@@ -34,6 +35,7 @@ extension Trading {
       triggers = tables.triggers.slots(in: scope)
       volatilities = tables.volatilities.slots(in: scope)
       leases = tables.leases.slots(in: scope)
+      keyLeases = tables.keyLeases.slots(in: scope)
       acceptances = tables.acceptances.slots(in: scope)
     }
   }
@@ -62,6 +64,7 @@ extension Trading {
   private mutating func clearIndices() {
     orderBooks = OrderBooks()
     triggerQueues = TriggerQueues()
+    reducingOrders = ReducingOrders()
     deadlines = TradingDeadlines()
     comboPlaces = Places()
     volatilityPlaces = Places()
@@ -153,7 +156,8 @@ extension Trading {
 
   /// Rebuilds the deadlines once more than half of them must be outdated. Call it at the end of a block.
   public mutating func compactDeadlines() {
-    let withOneDeadline = tables.orders.slotLimit + tables.triggers.slotLimit + tables.leases.slotLimit
+    let leases = tables.leases.slotLimit + tables.keyLeases.slotLimit
+    let withOneDeadline = tables.orders.slotLimit + tables.triggers.slotLimit + leases
     let currentMax = Int(withOneDeadline) + Limits.maxAcceptances * Int(tables.acceptances.slotLimit)
     guard deadlines.count > 2 * currentMax + Self.deadlinesSlack else { return }
     deadlines = TradingDeadlines()
@@ -170,6 +174,9 @@ extension Trading {
       deadlines.insert(key.id, trigger.order.timeInForce, trigger.order.goodTill)
     }
     for (key, lease) in tables.leases.records(at: slots.leases) { deadlines.leases.insert(key.id, at: lease.until) }
+    for (key, record) in tables.keyLeases.records(at: slots.keyLeases) {
+      if let next = record.next { deadlines.leases.insert(key.id, at: next.until) }
+    }
     for (key, record) in tables.acceptances.records(at: slots.acceptances) {
       for acceptance in record.acceptances { deadlines.acceptances.insert(key.id, at: acceptance.until) }
     }

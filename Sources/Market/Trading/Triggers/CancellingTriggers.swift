@@ -18,12 +18,12 @@ extension Trading {
     return selected
   }
 
-  /// The triggers that a mass cancel covers, ascending. Selectors of a single order, or of quotes, cover none.
+  /// The triggers that a mass cancel covers, ascending. Selectors of a single order, of quotes or of resting orders cover none.
   func triggers(of account: AccountIndex, _ selector: CancelSelector, in market: MarketState) -> [OrderID] {
     triggers(of: account, in: market) { record in
       let id = record.order.instrument
       switch selector {
-      case .order, .client, .quotes: return false
+      case .order, .client, .quotes, .resting: return false
       case .instrument(let instrument): return id == instrument
       case .underlying(let underlying): return id.underlying == underlying
       case .expiry(let underlying, let expiry): return id.underlying == underlying && id.expiry == expiry
@@ -48,8 +48,7 @@ extension Trading {
     _ id: OrderID, _ record: TriggerRecord, _ reason: CancelReason, in market: inout MarketState
   ) {
     removeTrigger(id, record, in: market)
-    tables.signers.forget(id)
-    releaseClientID(record.order.clientID, of: id, by: record.account, placed: record.placed, in: &market)
+    releaseNames(of: id, record, in: &market)
     market.emit(.triggerCancelled(id, account: record.account, instrument: record.order.instrument, reason))
   }
 
@@ -69,7 +68,21 @@ extension Trading {
     }
   }
 
+  /// Forgets the signer and the client id of a trigger that has ended.
+  mutating func releaseNames(of id: OrderID, _ record: TriggerRecord, in market: inout MarketState) {
+    tables.signers.forget(id)
+    releaseClientID(record.order.clientID, of: id, by: record.account, placed: record.placed, in: &market)
+  }
+
   // MARK: Indices
+
+  /// The indices of a trigger's account and instrument. It is nil only for a damaged record.
+  static func place(of record: TriggerRecord, in market: MarketState) -> OrderPlace? {
+    guard let account = market.portfolios.find(record.account),
+      let number = market.marks.numbers[record.order.instrument]
+    else { return nil }
+    return (account, number)
+  }
 
   /// Enters a stored trigger in its queue, and counts it against its owner's limit.
   mutating func indexTrigger(_ id: OrderID, _ record: TriggerRecord, in market: MarketState) {

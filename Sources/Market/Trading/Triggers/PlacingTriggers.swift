@@ -1,8 +1,8 @@
 // Placing triggers: stop and take-profit orders, alone or linked to one another or to an order.
 //
 // A trigger holds an order back until a reference price, the instrument's mark or the underlying's index, reaches a
-// level. A sell stop at 95 on a future that is marked at 100 waits until the mark is 95 or less, and then places its
-// order under the trigger's own number. Until then there is no order: a trigger costs no margin, stands in no book and
+// level. A sell stop at 95 on a future that is marked at 100 waits until the mark is 95 or less, and then trades
+// under the trigger's own number. Until then there is no order: a trigger costs no margin, stands in no book and
 // counts only against the limits on triggers (TRIG-1 to TRIG-3).
 
 import Ledger
@@ -23,6 +23,7 @@ extension Trading {
   public mutating func placeLinked(
     _ linked: LinkedOrders, at actionIndex: UInt16, account: AccountIndex, in market: inout MarketState
   ) throws(Rejection) {
+    let linked = Self.withExits(linked, in: market)
     try checkLinked(linked, account, in: market)
     guard let order = linked.order else {
       addLinkedTriggers(linked.triggers, at: actionIndex, account: account, in: &market)
@@ -31,7 +32,7 @@ extension Trading {
     let taker = try placeOrder(order, at: actionIndex, account: account, in: &market)
 
     // An alternative to the order is as large as what remains of it. A protective trigger covers what it has filled.
-    let lots = linked.kind == .oneCancelsOther ? taker.remaining : taker.filled
+    let lots = linked.kind == .oneCancelsOther ? taker.remaining : lotsOpened(by: taker, in: market)
     // An order that has ended already may leave the triggers nothing to do.
     guard taker.rests || lots > 0 else { return }
 
@@ -39,6 +40,22 @@ extension Trading {
     let ids = addLinkedTriggers(
       linked.triggers, lots: lots, parent: parent, at: actionIndex, account: account, in: &market)
     if taker.rests { tables.links.put(LinkRecord(kind: linked.kind, triggers: ids), for: OrderKey(taker.id)) }
+    for id in ids where taker.rests { announceTerms(of: id, in: &market) }
+  }
+
+  /// The triggers of a bracket exist to guard its position, so they are reduce-only whatever they say (TRIG-7).
+  private static func withExits(_ linked: LinkedOrders, in market: MarketState) -> LinkedOrders {
+    guard market.era.guardsPositions else { return linked }
+    guard linked.kind == .oneTriggersOther else { return linked }
+    var bracket = linked
+    for index in bracket.triggers.indices { bracket.triggers[index].order.reduceOnly = true }
+    return bracket
+  }
+
+  /// The part of an entry's fills that has opened a position, and not closed an opposite one.
+  private func lotsOpened(by taker: Taker, in market: MarketState) -> Quantity {
+    guard market.era.guardsPositions else { return taker.filled }
+    return min(taker.filled, exitLots(taker.side.opposite, at: (taker.account, taker.instrument), in: market))
   }
 
   /// Adds a trigger's line to the transaction's receipt.
@@ -81,7 +98,7 @@ extension Trading {
     guard !instrument.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
     guard !order.instrument.isCombo, order.timeInForce != .auctionOnly, (1...Limits.maxPrice).contains(trigger.level)
     else { throw Rejection(.badTrigger) }
-    guard !trigger.isMarket || order.suitsMarketStop else { throw Rejection(.badTrigger) }
+    guard order.suitsExit || !Self.sendsImmediateOrders(trigger, in: market) else { throw Rejection(.badTrigger) }
     guard order.price > 0, order.price <= Limits.maxPrice, order.price.isMultiple(of: instrument.tick) else {
       throw Rejection(.badPrice)
     }
@@ -95,7 +112,14 @@ extension Trading {
 
     guard let price = market.referencePrice(of: number, trigger.source) else { throw Rejection(.noMark) }
     // A trigger that would fire at once is most likely a mistake.
-    guard mayBeReached || !trigger.isReached(by: price) else { throw Rejection(.wouldTrigger) }
+    guard mayBeReached || !trigger.condition.isMet(by: price, level: trigger.level) else {
+      throw Rejection(.wouldTrigger)
+    }
+  }
+
+  private static func sendsImmediateOrders(_ trigger: TriggerOrder, in market: MarketState) -> Bool {
+    guard market.era.guardsPositions else { return trigger.isMarket }
+    return trigger.isMarket || trigger.order.reduceOnly
   }
 
   /// Whether the owner is within its own limit, and the market has room or can make room by eviction (rule 30).
@@ -158,13 +182,13 @@ extension Trading {
 }
 
 extension PlaceOrder {
-  /// A market stop takes what it can get, in as many parts as it needs, and never rests in the book (REDUCE-2).
-  fileprivate var suitsMarketStop: Bool { timeInForce != .fok && !postOnly && display == 0 }
+  /// An exit takes what it can get, in as many parts as it needs, and never rests in the book (REDUCE-2).
+  var suitsExit: Bool { timeInForce != .fok && !postOnly && display == 0 }
 }
 
-extension TriggerOrder {
-  fileprivate func isReached(by price: Price) -> Bool {
-    switch condition {
+extension TriggerCondition {
+  func isMet(by price: Price, level: Price) -> Bool {
+    switch self {
     case .atOrAbove: price >= level
     case .atOrBelow: price <= level
     }

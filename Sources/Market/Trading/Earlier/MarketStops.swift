@@ -1,4 +1,5 @@
-// Market stops: triggers without a limit of the trader's own, which keep trying until their position is closed (REDUCE-2).
+// The market stops of version 6: triggers without a limit of the trader's own, which keep trying until their position is
+// closed. A take-profit does so too.
 //
 // A limit that was fixed when the stop was placed is of no use after a gap. So a market stop that has fired takes the best
 // prices of the book, as long as they are near the present mark. What it cannot trade stays in the table of triggers, and
@@ -65,7 +66,7 @@ extension Trading {
     if stop.order.quantity > 0 {
       tables.triggers.put(stop, for: OrderKey(id))
       indexTrigger(id, stop, in: market)
-      announceRemainder(of: id, stop, in: &market)
+      Self.announceRetry(of: id, stop, in: &market)
       return
     }
     if unfilled > 0 {
@@ -73,7 +74,7 @@ extension Trading {
         .orderCancelled(id, account: stop.account, instrument: stop.order.instrument, remaining: unfilled, .timeInForce)
       )
     }
-    release(id, stop, in: &market)
+    releaseNames(of: id, stop, in: &market)
   }
 
   // MARK: Trying again
@@ -94,24 +95,14 @@ extension Trading {
     }
     // Numbers are unique, so the dictionary's arbitrary order does not show in the result.
     ready.sort { $0.id < $1.id }
-    let start = Self.startOfQueue(of: ready.count, at: market.now)
-    let queue = Array(ready[start...]) + ready[..<start]
-    return Self.shareTurns(Limits.maxStopRetries, among: queue.map(\.account), in: market).map { queue[$0].id }.sorted()
-  }
-
-  /// The start moves on by the golden ratio of the queue in each second. A whole number of places would skip the same stops
-  /// for ever if rounds came, say, only in every other second.
-  private static func startOfQueue(of count: Int, at time: Timestamp) -> Int {
-    let goldenRatio: UInt64 = 0x9E37_79B9_7F4A_7C15
-    let fraction = UInt64(max(0, time) / Duration64.second) &* goldenRatio
-    return Int(fraction.multipliedFullWidth(by: UInt64(count)).high)
+    return Self.takeTurnsInCycle(among: ready, in: market).sorted()
   }
 
   /// Whether a fired stop has lost its position, or the book has a price that it accepts.
   private func isReady(_ stop: TriggerRecord, _ number: InstrumentIndex, in market: MarketState) -> Bool {
     guard let account = market.portfolios.find(stop.account) else { return false }
     if exitLots(stop.order.side, at: (account, number), in: market) == 0 { return true }
-    return acceptablePrice(for: stop, number, in: market) != nil && canFire(stop)
+    return acceptablePrice(for: stop, number, in: market) != nil && takesOrder(of: stop)
   }
 
   /// Makes another attempt, or ends the stop if its position has been closed in another way.
@@ -127,12 +118,12 @@ extension Trading {
     guard filled > 0 else { return }
     guard unfilled > 0 else {
       removeTrigger(id, stop, in: market)
-      release(id, stop, in: &market)
+      releaseNames(of: id, stop, in: &market)
       return
     }
     stop.order.quantity = unfilled
     tables.triggers.put(stop, for: OrderKey(id))
-    announceRemainder(of: id, stop, in: &market)
+    Self.announceRetry(of: id, stop, in: &market)
   }
 
   // MARK: One attempt
@@ -157,7 +148,7 @@ extension Trading {
       // An order that is refused, or finds its maker unable to trade, has cost work that no event shows.
       market.block.charge(work: 1)
       guard
-        let taker = try? admitAndMatch(order, id: id, at: place, placed: stop.placed, origin: .marketStop, in: &market)
+        let taker = try? admitAndMatch(order, id: id, at: place, placed: stop.placed, origin: .attempt, in: &market)
       else { break }
       order.quantity = taker.remaining
       fillsLeft -= max(1, taker.fills)
@@ -173,16 +164,5 @@ extension Trading {
     let slippage = StopSlippage(
       mark: mark, tick: record(of: number, in: market).tick, isOption: market.marks[number].kind.isOption)
     return slippage.allows(stop.order.side, at: best, after: market.now &- fired) ? best : nil
-  }
-
-  private func announceRemainder(of id: OrderID, _ stop: TriggerRecord, in market: inout MarketState) {
-    market.emit(
-      .triggerRetrying(id, account: stop.account, instrument: stop.order.instrument, remaining: stop.order.quantity))
-  }
-
-  /// Forgets the signer and the client id of a stop that is done.
-  private mutating func release(_ id: OrderID, _ stop: TriggerRecord, in market: inout MarketState) {
-    tables.signers.forget(id)
-    releaseClientID(stop.order.clientID, of: id, by: stop.account, placed: stop.placed, in: &market)
   }
 }
