@@ -136,7 +136,7 @@ public let newestProtocolVersion: ProtocolVersion = 7
   @inlinable public var leasesBelongToKeys: Bool { includes(7) }
   /// AMEND-2: an amendment changes only what it names, and can name a trigger.
   @inlinable public var amendsNamedTerms: Bool { includes(7) }
-  /// CUSTODY-12: deposits above a daily amount wait, so that a quorum can stop them.
+  /// CUSTODY-13: deposits above a daily amount wait, so that a quorum can stop them.
   @inlinable public var delaysLargeDeposits: Bool { includes(7) }
 
   // MARK: Risk
