@@ -52,7 +52,7 @@ public struct RiskParameters: Hashable, Sendable {
   public var maintenance: Int64 = 800_000
   /// Fraction of the short-option charge in the maintenance margin (rule 23).
   public var maintenanceShortOption: Int64 = 600_000
-  /// Weight of each expiry's own loss (Z1).
+  /// Weight of each expiry's own loss (Z1). A new genesis states 250,000.
   public var basis: Int64 = 500_000
   /// Fraction of the vega offset between expiries that is charged (Z2).
   public var vega: Int64 = 200_000
@@ -66,7 +66,14 @@ public struct RiskParameters: Hashable, Sendable {
   /// of surfaces.
   public var surfaceMove: Int64 = 0
 
+  /// What a genesis means where it names no value. That can never change, because the chain's identity depends on it.
   public init() {}
+
+  /// What a new network is founded with. Its forwards all follow the index and drift apart only slowly (BASIS-1), so a hedge
+  /// between expiries needs half the weight. Under earlier rules one forward could stay behind in a gap.
+  public init(forNewNetworkUnder rules: ProtocolRules) {
+    if rules.forwardsFollowGaps { basis = 250_000 }
+  }
 
   private var all: [(name: String, value: Int64, bounds: ClosedRange<Int64>)] {
     let share: ClosedRange<Int64> = 0...1_000_000

@@ -14,8 +14,9 @@ extension GenesisFile {
     let file = GenesisFile(
       name: name, network: network, time: ISO8601.format(time), clockStart: clockStart.map(ISO8601.format),
       clockRate: clockRate, underlyings: underlyings, validators: [], custodian: custodian.lowercased(),
-      listingAuthority: listingAuthority.lowercased(), accounts: [], instruments: [], risk: nil, fees: nil,
-      liquidation: nil, keys: nil, trading: nil, protocolVersion: newestProtocolVersion)
+      listingAuthority: listingAuthority.lowercased(), accounts: [], instruments: [],
+      risk: Risk(forNewNetworkAt: newestProtocolVersion),
+      protocolVersion: newestProtocolVersion)
     try file.checkUnfinished()
     return file
   }

@@ -6,7 +6,8 @@ extension GenesisFile {
   /// Sets price limits (B1), a trading band with volatility auctions (B2) and checked surfaces (SURF-2). It creates no money.
   public mutating func protectPrices() {
     protectTrading()
-    risk = Risk(surfaceMovePpm: 150_000)
+    risk = risk ?? Risk()
+    risk?.surfaceMovePpm = 150_000
   }
 
   /// Sets the price limits and the trading band alone.

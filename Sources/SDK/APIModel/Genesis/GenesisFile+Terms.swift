@@ -1,7 +1,7 @@
 // The way back from the engine's parameters to the words of the genesis file, all of them, also those with their defaults.
 
 public import ClearingModel
-import Primitives
+public import Primitives
 
 extension GenesisFile.Risk {
   public init(_ risk: RiskParameters) {
@@ -11,6 +11,13 @@ extension GenesisFile.Risk {
       maintenancePpm: risk.maintenance, maintenanceShortOptionPpm: risk.maintenanceShortOption, basisPpm: risk.basis,
       vegaPpm: risk.vega, skewPpm: risk.skew, termPpm: risk.term, haircutPpm: risk.haircut,
       surfaceMovePpm: risk.surfaceMove)
+  }
+
+  /// What the file of a new network must state, because leaving it out means an older value. Nil if there is nothing.
+  public init?(forNewNetworkAt version: ProtocolVersion) {
+    let basis = RiskParameters(forNewNetworkUnder: ProtocolRules(version: version)).basis
+    guard basis != RiskParameters().basis else { return nil }
+    self.init(basisPpm: basis)
   }
 }
 

@@ -12,7 +12,7 @@ public struct OfflineMarket {
   public private(set) var house: ClearingHouse
   private var commands: UInt64 = 0
 
-  /// Founds a house with the default risk parameters, and completes one round of prices.
+  /// Founds a house with the risk parameters of a new network, and completes one round of prices.
   public init(
     _ snapshot: MarketSnapshot, symbols: [String], instruments: Set<InstrumentID>,
     version: ProtocolVersion = newestProtocolVersion, configure: (inout MarketGenesis) -> Void = { _ in }
@@ -21,7 +21,8 @@ public struct OfflineMarket {
       network: "test", time: snapshot.time - Limits.roundLength,
       underlyings: symbols.map { UnderlyingTerms(symbol: $0) },
       listings: instruments.sorted().map { Listing(instrument: $0, tick: Limits.pricePerLot, lot: 1) },
-      custodian: Self.founder, listingAuthority: Self.founder, validators: [Self.founder])
+      custodian: Self.founder, listingAuthority: Self.founder, validators: [Self.founder],
+      risk: RiskParameters(forNewNetworkUnder: ProtocolRules(version: version)))
     configure(&genesis)
     if let fault = genesis.fault() { throw ReplayError(fault) }
     house = ClearingHouse(genesis: genesis, chain: .zero, version: version)
