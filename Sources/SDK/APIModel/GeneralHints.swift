@@ -33,7 +33,7 @@ extension RejectionCode {
     case .mixedActions: "Send that action in a transaction of its own."
     case .duplicateReference: "Nothing was booked twice. A different deposit needs a number of its own."
     case .badTrigger:
-      "A trigger needs a level above zero, and cannot hold a combo or an auction-only order. docs/trading.md describes linked orders."
+      "A trigger needs a level above zero, and a resting order has none. It cannot hold a combo or an auction-only order, nor be post-only, fill-or-kill or an iceberg if it is reduce-only. docs/trading.md describes linked orders."
     case .sameAccount: "Name another recipient. A sub-account has an address of its own."
     case .alreadyOpen: "Use it with --subaccount, or open another number."
     default: hint

@@ -1,4 +1,4 @@
-// A trigger that has not fired, or a market stop that is still trying, as the API shows it.
+// A trigger that has not fired, or a stop that is still trying, as the API shows it.
 
 public import ClearingModel
 import Platform
@@ -19,12 +19,12 @@ public struct TriggerDocument: Codable, Sendable {
   /// Either atOrAbove or atOrBelow.
   public var when: String
   public var level: DecimalText
-  /// Present, and true, for a market stop (REDUCE-2). Its price is a limit only if it has no position to close.
+  /// Present, and true, if it has no limit (REDUCE-2). Its price then binds only an entry, or an option's take-profit on
+  /// the index.
   public var market: Bool?
-  /// Present once a market stop has fired: the time of that, in ISO 8601. It is then still trying to trade its
-  /// quantity.
+  /// Present while a stop that has fired is still trying to trade its quantity: the time of its firing, in ISO 8601.
   public var firedAt: TimeText?
-  /// The OCO trigger that is cancelled when this one fires.
+  /// The other trigger of its pair, which shrinks by what this one trades.
   @Nullable public var partner: IntegerText?
   /// The open order that it is linked to.
   @Nullable public var parent: IntegerText?

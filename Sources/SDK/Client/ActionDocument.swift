@@ -64,21 +64,7 @@ public struct ActionDocument: Sendable {
     switch entry["type"]?.string {
     case "place": return try placed(entry, at: place, terms)
     case "cancel": return .cancel(try selector(entry, at: place, terms))
-    case "amend":
-      let fields = try JSONFields(
-        entry, at: place, allowed: ["type", "order", "clientId", "quantity", "total", "price"])
-      if try fields.optionalText("total") != nil {
-        guard try fields.optionalText("quantity") == nil else {
-          throw fields.refusal("total", "give either quantity or total")
-        }
-        let total = try fields.quantity("total")
-        guard total > 0 else { throw fields.refusal("total", "must be above zero; to remove the order, cancel it") }
-        return .amend(AmendOrder(order: try reference(fields), total: total, price: try fields.money("price")))
-      }
-      return .amend(
-        AmendOrder(
-          order: try reference(fields), quantity: try fields.optionalQuantity("quantity"),
-          price: try fields.money("price")))
+    case "amend": return .amend(try amendment(entry, at: place))
     case "transfer":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "to", "amount"])
       let to = try fields.account("to")
@@ -279,49 +265,6 @@ public struct ActionDocument: Sendable {
       throw fields.refusal("untilHeight", "expected a height, with timeInForce gth")
     }
     return height
-  }
-
-  private static func selector(
-    _ entry: JSONValue, at place: String, _ terms: NetworkTerms
-  ) throws(CommandFailure) -> CancelSelector {
-    let fields = try JSONFields(
-      entry, at: place,
-      allowed: [
-        "type", "order", "clientId", "label", "instrument", "underlying", "expiry", "side", "quotes", "triggers", "all",
-      ])
-    guard entry.object?.count == 2 else {
-      throw CommandFailure(
-        .failed,
-        "\(place): expected one of order, clientId, label, instrument, underlying, expiry, side, quotes, triggers, all")
-    }
-    let label = try fields.label()
-    if label != 0 { return .label(label) }
-    if entry["all"] == .bool(true) { return .all }
-    if entry["quotes"] == .bool(true) { return .quotes }
-    if entry["triggers"] == .bool(true) { return .triggers }
-    if let name = try fields.optionalText("expiry") {
-      let future = try terms.instrument(name)
-      return .expiry(future.underlying, future.expiry)
-    }
-    if let name = try fields.optionalText("side") {
-      guard let side = Side(name: name) else { throw fields.refusal("side", "expected buy or sell") }
-      return .side(side)
-    }
-    if let name = try fields.optionalText("instrument") { return .instrument(try terms.instrument(name)) }
-    if let symbol = try fields.optionalText("underlying") { return .underlying(try terms.underlying(symbol)) }
-    switch try reference(fields) {
-    case .order(let id): return .order(id)
-    case .client(let id): return .client(id)
-    }
-  }
-
-  private static func reference(_ fields: JSONFields) throws(CommandFailure) -> OrderReference {
-    switch (try fields.optionalNumber("order"), try fields.optionalNumber("clientId")) {
-    case (let id?, nil): return .order(id)
-    case (nil, let id?): return .client(id)
-    case (nil, nil): throw fields.refusal("order", "missing; give order or clientId")
-    default: throw fields.refusal("order", "give either order or clientId")
-    }
   }
 }
 

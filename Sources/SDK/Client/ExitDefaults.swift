@@ -19,7 +19,7 @@ public struct ExitDefaults: Sendable {
     underlyings = terms.underlyings
     do throws(CommandFailure) {
       // On a network without market stops, a resting order keeps a reduce-only stop on its side from trading (REDUCE-1).
-      let hasExits = try await api.hasMarketStops(timeout: timeout)
+      let hasExits = try await api.progress(timeout: timeout).rules.retriesStops
       account = hasExits ? try await api.account(id, timeout: timeout) : nil
     } catch {
       throw CommandFailure(error.code, "no order was sent: \(error.message)", hint: error.hint)
@@ -99,12 +99,5 @@ extension ActionDocument {
     }
     let words = triggers.map { $0["reduceOnly"]?.bool }
     return words.contains(nil) && !words.contains(false)
-  }
-}
-
-extension NodeAPI {
-  /// Whether the network has market stops (REDUCE-2).
-  public func hasMarketStops(timeout: Duration) async throws(CommandFailure) -> Bool {
-    try await progress(timeout: timeout).rules.retriesStops
   }
 }

@@ -67,7 +67,7 @@ extension NodeAPI {
     guard source == .mark || instrument.kind == .future else {
       throw CommandFailure(
         .usage, "an index level does not bound an option's price",
-        hint: "use --trigger mark, or give the worst price as --price with --time-in-force ioc")
+        hint: "use --trigger mark, or give each its limit: --price or --trigger-price, and --take-profit-limit")
     }
     let name = InstrumentName.format(instrument, underlyings: terms.underlyings)
     let books = isSealed ? try await allListed(timeout) : [try await listed(name, timeout)]

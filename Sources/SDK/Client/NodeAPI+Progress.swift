@@ -30,6 +30,14 @@ extension NodeAPI {
 
   /// On the node's word.
   package func progress(timeout: Duration) async throws(CommandFailure) -> NetworkProgress {
-    try await read(NetworkProgress.self, at: RequestPath("status"), timeout: timeout)
+    let progress = try await read(NetworkProgress.self, at: RequestPath("status"), timeout: timeout)
+    releaseCheck?.note(progress.protocolVersion)
+    return progress
+  }
+
+  /// The rules that the node has shown with the first read, or since. It costs no request, so it gives no sealed order away.
+  /// A node that has not told counts as the newest. If it is older, it rejects what it lacks and says why.
+  package var knownRules: ProtocolRules {
+    ProtocolRules(version: releaseCheck?.protocolVersion ?? newestProtocolVersion)
   }
 }

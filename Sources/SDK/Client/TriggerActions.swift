@@ -27,7 +27,7 @@ extension ActionDocument {
   }
 
   /// `{"type": "link", "kind": "oneCancelsOther", "order": {...}, "triggers": [{..., "trigger": {...}}]}`. The exits
-  /// of a bracket are reduce-only unless they say otherwise.
+  /// of a bracket are reduce-only. Only a network before protocol version 7 lets them say otherwise.
   static func linked(_ entry: JSONValue, at place: String, _ terms: NetworkTerms) throws(CommandFailure) -> LinkedOrders
   {
     let fields = try JSONFields(entry, at: place, allowed: ["type", "kind", "order", "triggers"])

@@ -88,36 +88,43 @@ public struct TradeAction: Sendable {
     return TradeAction("place", members)
   }
 
-  /// Gives an order a new price and remaining quantity. Only a smaller quantity at the same price keeps its priority.
-  /// A quantity of 0 is invalid.
-  public static func amend(order: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {
-    TradeAction("amend", ["order": text(order), "quantity": text(quantity), "price": text(price)])
+  /// Changes what it names of an order or a trigger. `quantity` is the new remainder, and 0 is invalid. For a trigger, `price`
+  /// is the limit. Only a smaller quantity at the same price keeps an order's priority.
+  ///
+  /// Before protocol version 7 it needs a price, and cannot name a trigger.
+  public static func amend(
+    order: UInt64, quantity: FixedDecimal? = nil, price: FixedDecimal? = nil, level: FixedDecimal? = nil
+  ) -> TradeAction {
+    amend(["order": text(order), "quantity": quantity.map(text)], price: price, level: level)
   }
 
   /// Amends the order that was placed with this client id.
-  public static func amend(clientID: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {
-    TradeAction("amend", ["clientId": text(clientID), "quantity": text(quantity), "price": text(price)])
+  public static func amend(
+    clientID: UInt64, quantity: FixedDecimal? = nil, price: FixedDecimal? = nil, level: FixedDecimal? = nil
+  ) -> TradeAction {
+    amend(["clientId": text(clientID), "quantity": quantity.map(text)], price: price, level: level)
   }
 
-  /// Gives an order a new price and total, which includes what has filled. A total that is filled already cancels the
-  /// order. It needs protocol version 6.
-  public static func amend(order: UInt64, total: FixedDecimal, price: FixedDecimal) -> TradeAction {
-    TradeAction("amend", ["order": text(order), "total": text(total), "price": text(price)])
+  /// Gives an order a new total, which includes what has filled. A total that is filled already cancels the order. It needs
+  /// protocol version 6.
+  public static func amend(order: UInt64, total: FixedDecimal, price: FixedDecimal? = nil, level: FixedDecimal? = nil)
+    -> TradeAction
+  {
+    amend(["order": text(order), "total": text(total)], price: price, level: level)
   }
 
-  /// Gives a new price and total to the order that was placed with this client id.
-  public static func amend(clientID: UInt64, total: FixedDecimal, price: FixedDecimal) -> TradeAction {
-    TradeAction("amend", ["clientId": text(clientID), "total": text(total), "price": text(price)])
+  /// Gives a new total to the order that was placed with this client id.
+  public static func amend(
+    clientID: UInt64, total: FixedDecimal, price: FixedDecimal? = nil, level: FixedDecimal? = nil
+  )
+    -> TradeAction
+  {
+    amend(["clientId": text(clientID), "total": text(total)], price: price, level: level)
   }
 
-  /// Gives an order a new price, and keeps its remaining quantity.
-  public static func amend(order: UInt64, price: FixedDecimal) -> TradeAction {
-    TradeAction("amend", ["order": text(order), "price": text(price)])
-  }
-
-  /// Gives a new price to the order that was placed with this client id.
-  public static func amend(clientID: UInt64, price: FixedDecimal) -> TradeAction {
-    TradeAction("amend", ["clientId": text(clientID), "price": text(price)])
+  private static func amend(_ members: [String: JSONValue?], price: FixedDecimal?, level: FixedDecimal?) -> TradeAction
+  {
+    TradeAction("amend", members.merging(["price": price.map(text), "level": level.map(text)]) { $1 })
   }
 
   /// Cancels one order. It is rejected with `unknownOrder` if the order is gone.
@@ -126,9 +133,11 @@ public struct TradeAction: Sendable {
   /// Cancels the order that was placed with this client id.
   public static func cancel(clientID: UInt64) -> TradeAction { TradeAction("cancel", ["clientId": text(clientID)]) }
 
-  /// Cancels the account's orders, quotes and triggers: in one instrument, or all of them.
-  public static func cancelAll(in instrument: String? = nil) -> TradeAction {
-    TradeAction("cancel", instrument.map { ["instrument": .string($0)] } ?? ["all": .bool(true)])
+  /// Cancels all of the account's orders, quotes and triggers. In one instrument it leaves the stops and take-profits, unless it
+  /// is `includingTriggers` or the network's protocol version is below 7.
+  public static func cancelAll(in instrument: String? = nil, includingTriggers: Bool = false) -> TradeAction {
+    TradeAction(
+      "cancel", ["instrument": instrument.map(JSONValue.string), "all": .bool(instrument == nil || includingTriggers)])
   }
 
   /// Replaces the account's quotes in up to 512 instruments. A side that would trade is rejected alone: see
@@ -137,7 +146,8 @@ public struct TradeAction: Sendable {
     TradeAction("quote", ["quotes": .array(quotes.map(\.document))])
   }
 
-  /// A dead man's switch: all orders are cancelled if the account sends nothing for this long. Nil turns it off.
+  /// A dead man's switch: the signing key's orders are cancelled if that key sends nothing for this long. Nil turns it off.
+  /// Before protocol version 7, an account has one switch, which every key renews and which cancels the orders of all.
   public static func lease(seconds: Int?) -> TradeAction {
     TradeAction("lease", seconds.map { ["span": .string("\($0)s")] } ?? ["off": .bool(true)])
   }

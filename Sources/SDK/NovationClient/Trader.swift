@@ -58,6 +58,7 @@ public struct Trader: Sendable {
   {
     var parsed = try parse(actions, mode, clientID: clientID)
     do throws(CommandFailure) {
+      parsed = try parsed.suited(to: node.api.knownRules)
       parsed = try parsed.withStatedProtections(terms: node.terms, because: "`sign` cannot read the account")
       try parsed.requireDecidedTriggers(because: "`sign` cannot read the account")
       try prices?.checkFromMemory(
@@ -75,7 +76,8 @@ public struct Trader: Sendable {
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool? = nil
   ) async throws(NovationError) -> Receipt {
     try await readCustodian(for: actions)
-    let entered = try parse(try await namingCombos(in: actions), mode, clientID: clientID)
+    let named = try parse(try await namingCombos(in: actions), mode, clientID: clientID)
+    let entered = try await suitedToNetwork(named, isSealed: false)
     let parsed = try await withKeptProtections(try await withExitDefaults(entered, isSealed: false))
     try await checkDeposits(actions)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
@@ -96,7 +98,8 @@ public struct Trader: Sendable {
     else {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
-    let parsed = try await withExitDefaults(try parse(actions, mode), isSealed: true)
+    let entered = try await suitedToNetwork(try parse(actions, mode), isSealed: true)
+    let parsed = try await withExitDefaults(entered, isSealed: true)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: true)
     let request: SealedRequest
     do throws(CommandFailure) {
@@ -142,6 +145,19 @@ public struct Trader: Sendable {
 
   /// Nil if prices are not to be checked.
   private var prices: PriceGuard? { isStrict && !allowsFarPrices ? node.prices : nil }
+
+  /// An earlier network may have been upgraded since it was last asked. That read must neither hold back a cancel if it fails,
+  /// nor show what a sealed transaction holds.
+  private func suitedToNetwork(_ parsed: ActionDocument, isSealed: Bool) async throws(NovationError) -> ActionDocument {
+    if !node.api.knownRules.amendsNamedTerms, isSealed || parsed.needsVersion7 {
+      _ = try? await node.api.progress(timeout: node.timeout)
+    }
+    do throws(CommandFailure) {
+      return try parsed.suited(to: node.api.knownRules)
+    } catch {
+      throw .invalid(error.description)
+    }
+  }
 
   private func withExitDefaults(_ parsed: ActionDocument, isSealed: Bool) async throws(NovationError) -> ActionDocument
   {

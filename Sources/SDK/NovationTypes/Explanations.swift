@@ -70,7 +70,7 @@ public struct RejectionFigures: Sendable, Hashable {
   }
 }
 
-/// Stop and take-profit orders that outlast a position. They belong to the account, so closing a position ends none.
+/// Stop and take-profit orders that outlast a position. From protocol version 7, the reduce-only ones end with it.
 public struct StopWarning: Sendable, Hashable {
   /// What has happened to the position.
   public enum Kind: String, Sendable {

@@ -48,6 +48,9 @@ package struct SubmitArguments<Node: NodeChoice>: ParsableArguments {
     try await NetworkTerms.load(from: api(isSealed: isSealed), timeout: timeout.timeout.duration)
   }
 
+  /// The network's rules, once `terms` has been read.
+  package var knownRules: ProtocolRules { socket.api.knownRules }
+
   /// Nil if an option skips the check of prices.
   package func priceGuard(_ terms: NetworkTerms) -> PriceGuard? {
     farPrice.priceGuard(strictness, at: socket.api, terms: terms, timeout: timeout.timeout.duration)

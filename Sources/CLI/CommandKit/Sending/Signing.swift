@@ -67,16 +67,18 @@ extension Signing {
   package func terms() async throws -> NetworkTerms { try await submit.terms() }
 
   /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
-  /// A command that has opened the key passes it as `opened`, so that its password is asked for once.
+  /// A command that has opened the key passes it as `opened`, so that its password is asked for once. One that has read the
+  /// terms passes them too.
   package func send(
-    with opened: (any KeyHolder)? = nil, mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil,
+    with opened: (any KeyHolder)? = nil, terms known: NetworkTerms? = nil, mode: TransactionMode = .allOrNothing,
+    clientID: UInt64? = nil,
     seal: SealOptions? = nil,
     hints: [RejectionCode: String] = [:],
     adding: (ReceiptDocument) async -> ReceiptFacts = { _ in ReceiptFacts() },
     _ actions: (NetworkTerms) async throws -> [Action]
   ) async throws {
     let opened = try opened ?? key.open(socket: submit.socket.socket)
-    let terms = try await submit.terms(isSealed: seal?.sealed == true)
+    let terms = if let known { known } else { try await submit.terms(isSealed: seal?.sealed == true) }
     let actions: [Action] = try await actions(terms)
     let account: AccountID? = try principal(of: opened.publicKey)
     var result = try await submit.submit(

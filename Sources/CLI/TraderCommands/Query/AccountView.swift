@@ -38,8 +38,10 @@ enum AccountView {
     // Nothing is counted where the market has no tiers.
     let turnover = HumanText.decimal(fees.turnover)
     if turnover != "0" { facts.add("fee-tier turnover", money: turnover) }
-    if let lease = account.lease {
-      facts.add("dead man's switch", Cell("\(lease.span), until \(HumanText.time(lease.until))"))
+    let leases = account.leases ?? []
+    for lease in leases.isEmpty ? [account.lease].compactMap(\.self) : leases {
+      let key = lease.key.map { ", for \($0 == account.owner ?? account.account ? "the owner's key" : "key \($0)")" }
+      facts.add("dead man's switch", Cell("\(lease.span), until \(HumanText.time(lease.until))\(key ?? "")"))
     }
     if let solvency = account.proof?.solvency {
       facts.add("total liabilities", money: HumanText.decimal(solvency.owed))
@@ -189,7 +191,7 @@ enum AccountView {
     return table.render(style: style)
   }
 
-  /// Such as "mark >=". Nil for a market stop that has fired, and is still trying to fill.
+  /// Such as "mark >=". Nil for a stop that has fired, and is still trying to fill.
   static func condition(of trigger: TriggerDocument) -> String? {
     trigger.firedAt == nil ? "\(trigger.source) \(trigger.when == "atOrAbove" ? ">=" : "<=")" : nil
   }

@@ -14,7 +14,7 @@ struct MarketOptions: ParsableArguments {
   @Option(
     help: """
       With --market: maximum slippage from the best price of other accounts, with a % sign. For --stop or \
-      --take-profit it sets a fixed limit that far from their price. (default: 1%, but a stop keeps trying)
+      --take-profit it sets a limit that far from their level. (default: 1%, and none for a stop or take-profit)
       """,
     transform: Self.percent)
   var protection: Int64?
@@ -25,9 +25,10 @@ struct MarketOptions: ParsableArguments {
     if protection != nil, !market { throw ValidationError("--protection needs --market.") }
   }
 
-  func price(_ side: Side, _ instrument: String, by signing: SigningOptions, isSealed: Bool) async throws -> Price {
+  func price(_ side: Side, _ instrument: String, by signing: SigningOptions, terms: NetworkTerms, isSealed: Bool)
+    async throws -> Price
+  {
     let account = try signing.account()
-    let terms = try await signing.terms()
     let id = try terms.instrument(instrument)
     let api = try signing.submit.api(isSealed: isSealed)
     do {
@@ -43,24 +44,16 @@ struct MarketOptions: ParsableArguments {
   }
 
   /// The limits of market orders that wait for a trigger.
-  func limits(in instrument: String, watching source: TriggerSource, by signing: SigningOptions, isSealed: Bool)
+  func limits(
+    in instrument: String, watching source: TriggerSource, by signing: SigningOptions, terms: NetworkTerms,
+    isSealed: Bool
+  )
     async throws -> StopMarketLimits
   {
-    let terms = try await signing.terms()
     let id = try terms.instrument(instrument)
     do throws(CommandFailure) {
       return try await signing.submit.api(isSealed: isSealed).stopMarketLimits(
         id, source: source, protection: slippage, isSealed: isSealed, terms: terms, timeout: signing.duration)
-    } catch {
-      throw Self.unsent(error)
-    }
-  }
-
-  /// Whether the network has market stops (REDUCE-2).
-  func hasMarketStops(by signing: SigningOptions, isSealed: Bool) async throws -> Bool {
-    let api = try signing.submit.api(isSealed: isSealed)
-    do throws(CommandFailure) {
-      return try await api.hasMarketStops(timeout: signing.duration)
     } catch {
       throw Self.unsent(error)
     }

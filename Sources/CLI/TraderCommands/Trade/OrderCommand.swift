@@ -25,9 +25,9 @@ struct OrderCommand: AsyncParsableCommand {
       discussion:
         """
         Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
-        or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
-        cancels the other. With --market as well, it then trades near the mark, and keeps trying until the \
-        position is closed. --protection gives it a fixed limit instead, and any rest is then cancelled. \
+        or --take-profit, the order is held until that level is reached. It then keeps trying until the position is \
+        closed, and it ends with that position. With --market, a stop trades near the mark, and a take-profit near \
+        its level. With both, --price limits only the stop, and what one of them trades the other does not. \
         A market order that does not fill completely exits with 5.
 
         A price that looks mistyped is refused. --allow-far-price sends it.
@@ -86,6 +86,9 @@ struct OrderCommand: AsyncParsableCommand {
       if market.market, force != .gtc && !isTimedStop || postOnly || postOnlySlide || triggers.oco {
         throw ValidationError("--market trades immediately: omit the time in force, post-only and --oco options.")
       }
+      if triggers.takeProfitLimit != nil, triggers.stop == nil, !triggers.isLinked, price != nil {
+        throw ValidationError("--price is the limit of this take-profit: omit --take-profit-limit.")
+      }
       if seal.sealed, triggers.isWaiting, !triggers.oto, reduceOnly == nil {
         throw ValidationError(
           "A sealed order must not read the account, so say what the trigger is for: --reduce-only closes a "
@@ -107,7 +110,7 @@ struct OrderCommand: AsyncParsableCommand {
 
     private var force: TimeInForce { untilHeight == nil ? TimeInForce(name: timeInForce.rawValue) ?? .gtc : .gth }
 
-    /// Whether it has a stop or a take-profit for which the trader has given no limit.
+    /// Whether the trader has given no limit for what waits.
     private var isStopWithoutLimit: Bool {
       triggers.isLinked ? triggers.triggerPrice == nil : triggers.isWaiting && market.market && market.protection == nil
     }
@@ -133,11 +136,10 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     /// Whether its stop and take-profit are reduce-only.
-    private func triggersOnlyClose(_ side: Side) async throws -> Bool {
+    private func triggersOnlyClose(_ side: Side, _ terms: NetworkTerms) async throws -> Bool {
       guard triggers.isWaiting else { return false }
       if triggers.oto { return true }
       if let reduceOnly { return reduceOnly }
-      let terms = try await signing.terms()
       let defaults = try await ExitDefaults(
         of: signing.account(), at: signing.submit.api(), terms: terms, timeout: signing.duration)
       return defaults.isExit(side, in: try terms.instrument(instrument))
@@ -156,23 +158,25 @@ struct OrderCommand: AsyncParsableCommand {
 
     private func send(signedBy key: any KeyHolder) async throws {
       let end = try end()
-      let keepsTrying = isStopWithoutLimit ? try await market.hasMarketStops(by: signing, isSealed: seal.sealed) : false
-      guard !market.market || force == .gtc || keepsTrying else {
+      let terms = try await signing.submit.terms(isSealed: seal.sealed)
+      let rules = signing.submit.knownRules
+      guard !market.market || force == .gtc || rules.retriesStops else {
         throw CommandFailure(
           .failed, "before protocol version 6, a stop with --market cannot expire", hint: "omit its time in force")
       }
       let (side, force) = (side == .buy ? Side.buy : .sell, market.market && force == .gtc ? .ioc : force)
       var price = price?.value ?? 0
-      var limits: StopMarketLimits?
-      if triggers.isLinked ? isStopWithoutLimit : market.market && triggers.isWaiting {
-        limits = try await market.limits(in: instrument, watching: triggers.source, by: signing, isSealed: seal.sealed)
+      var plan = ExitPlan(triggers, limit: self.price?.value, hasProtection: market.protection != nil, rules: rules)
+      if plan.needsMarketLimits {
+        plan.marketLimits = try await market.limits(
+          in: instrument, watching: triggers.source, by: signing, terms: terms, isSealed: seal.sealed)
       }
       let tradesAtMarket = market.market && (!triggers.isWaiting || triggers.oto)
       if tradesAtMarket {
-        price = try await market.price(side, instrument, by: signing, isSealed: seal.sealed)
+        price = try await market.price(side, instrument, by: signing, terms: terms, isSealed: seal.sealed)
       }
-      let onlyCloses = try await triggersOnlyClose(side)
-      let note = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: onlyCloses) }
+      plan.onlyCloses = try await triggersOnlyClose(side, terms)
+      let note = plan.note(side)
       var shortfall: CommandFailure?
       let adding = { (receipt: ReceiptDocument) async -> ReceiptFacts in
         if tradesAtMarket { shortfall = MarketOptions.shortfall(in: receipt) }
@@ -180,7 +184,7 @@ struct OrderCommand: AsyncParsableCommand {
         facts.note = facts.note ?? note
         return facts
       }
-      try await signing.send(with: key, seal: seal, adding: adding) { terms in
+      try await signing.send(with: key, terms: terms, seal: seal, adding: adding) { _ in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
           throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")
@@ -190,9 +194,7 @@ struct OrderCommand: AsyncParsableCommand {
           timeInForce: force, goodTill: end, postOnly: postOnly || postOnlySlide, slides: postOnlySlide,
           reduceOnly: reduceOnly == true, selfTrade: SelfTradePrevention(name: selfTrade.rawValue) ?? .cancelMaker,
           clientID: clientId, label: label ?? 0, display: triggers.iceberg?.value ?? 0)
-        guard let volatility else {
-          return [triggers.action(order, limits: limits, keepsTrying: keepsTrying, onlyCloses: onlyCloses)]
-        }
+        guard let volatility else { return [plan.action(order)] }
         return [.placeInVolatility(VolatilityOrder(order: order, volatility: volatility.value))]
       }
       if let shortfall { throw shortfall }
@@ -211,9 +213,10 @@ struct OrderCommand: AsyncParsableCommand {
 
   struct Amend: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "amend", abstract: "Change an order's price, its quantity, or both.",
+      commandName: "amend", abstract: "Change an order's price or quantity, or a stop's level.",
       discussion: """
-        Reducing the quantity at the same price keeps the order's queue priority.
+        Only what you name changes. Reducing the quantity at the same price keeps the order's queue priority. For a \
+        stop or take-profit, --price is the limit. Amending those needs protocol version 7.
 
         What fills while the amendment is on its way comes on top of --quantity, but counts towards --total. If 0.5 of \
         an order has filled, --total 0.9 leaves 0.4 open. A total that is filled already cancels the order.
@@ -225,18 +228,17 @@ struct OrderCommand: AsyncParsableCommand {
     var total: QuantityArgument?
     @Option(help: "New price in USD per contract; a combo's may be negative: --price=-5 (default: unchanged)")
     var price: MoneyArgument?
+    @Option(help: "New level of a stop or take-profit, in USD. (default: unchanged)") var level: MoneyArgument?
     @OptionGroup(title: SealOptions.title) var seal: SealOptions
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
       try seal.validate(with: signing.submit)
       if (id == nil) == (clientId == nil) { throw ValidationError("Give either an order ID or --client-id.") }
-      if quantity == nil, total == nil, price == nil {
-        throw ValidationError("Give --quantity, --price or both. --total can take the place of --quantity.")
+      if quantity == nil, total == nil, price == nil, level == nil {
+        throw ValidationError("Give --quantity, --price or --level. --total can take the place of --quantity.")
       }
-      if seal.sealed, price == nil {
-        throw ValidationError("A sealed amendment needs --price: reading the present one would give the order away.")
-      }
+      if let level, level.value <= 0 { throw ValidationError("--level is \(level), but must be above zero.") }
       if quantity != nil, total != nil { throw ValidationError("Give either --quantity or --total.") }
       if let total, total.value <= 0 { throw ValidationError("--total is \(total), but must be above zero.") }
       if let quantity, quantity.value <= 0 {
@@ -246,14 +248,27 @@ struct OrderCommand: AsyncParsableCommand {
 
     func run() async throws {
       let reference: OrderReference = id.map { .order($0) } ?? .client(clientId ?? 0)
-      let price = if let price { price.value } else { try await presentPrice() }
-      let amendment =
-        total.map { AmendOrder(order: reference, total: $0.value, price: price) }
-        ?? AmendOrder(order: reference, quantity: quantity?.value ?? 0, price: price)
-      try await signing.send(seal: seal) { _ in [.amend(amendment)] }
+      try await signing.send(seal: seal) { _ in
+        let price = signing.submit.knownRules.amendsNamedTerms ? price?.value : try await priceBeforeVersion7()
+        let amendment =
+          total.map { AmendOrder(order: reference, total: $0.value, price: price, level: level?.value) }
+          ?? AmendOrder(order: reference, quantity: quantity?.value ?? 0, price: price, level: level?.value)
+        return [.amend(amendment)]
+      }
     }
 
-    private func presentPrice() async throws -> Price {
+    /// Such a network needs a price in every amendment, so without --price this reads the present one.
+    private func priceBeforeVersion7() async throws -> Price {
+      guard level == nil else {
+        throw CommandFailure(
+          .failed, "before protocol version 7 a trigger cannot be amended", hint: "cancel it, and place another")
+      }
+      if let price { return price.value }
+      guard !seal.sealed else {
+        throw CommandFailure(
+          .usage, "before protocol version 7 a sealed amendment needs --price",
+          hint: "reading the present price would give the order away")
+      }
       let orders = try await signing.submit.api()
         .openOrders(of: try signing.account(), timeout: signing.duration)
       let order = orders.first {
@@ -305,6 +320,8 @@ struct CancelSelection: ParsableArguments {
   )
   var all = false
 
+  private static let stopsStay: String = "any stop and take-profit orders stay, unless you add --all"
+
   private var hasScope: Bool { instrument != nil || underlying != nil || expiry != nil || side != nil }
 
   func validate() throws {
@@ -327,42 +344,47 @@ struct CancelSelection: ParsableArguments {
   }
 
   func send(_ signing: SigningOptions, _ seal: SealOptions) async throws {
-    var actions: [Action]?
-    var note: String?
-    if hasScope, !all {
+    let key = try signing.key.open(socket: signing.submit.socket.socket)
+    let terms = try await signing.submit.terms(isSealed: seal.sealed)
+    let selector = try selector(terms)
+    var actions: [Action] = [.cancel(selector)]
+    var note = hasScope && !all ? Self.stopsStay : nil
+    if case .resting(let scope) = selector, !signing.submit.knownRules.amendsNamedTerms {
       guard !seal.sealed else {
         throw CommandFailure(
-          .usage, "a sealed cancel must not read the account, so it cannot leave the stops", hint: "add --all")
+          .usage, "before protocol version 7, a sealed cancel cannot leave the stops", hint: "add --all")
       }
-      let terms = try await signing.terms()
       let account = try await signing.submit.api().account(signing.account(), timeout: signing.duration)
-      let cancel = try RestingOrderCancel(selector(terms), of: account, terms: terms)
+      let cancel = try RestingOrderCancel(scope, of: account, terms: terms)
       actions = cancel.actions
-      if cancel.stopsKept > 0 { note = "stop and take-profit orders stay; --all cancels them too" }
+      if cancel.stopsKept == 0 { note = nil }
     }
     // An order that has just filled must not keep the others from being cancelled.
-    let mode: TransactionMode = actions?.count ?? 1 > 1 ? .bestEffort : .allOrNothing
+    let mode: TransactionMode = actions.count > 1 ? .bestEffort : .allOrNothing
     let adding = { (receipt: ReceiptDocument) -> ReceiptFacts in
       // Where one order is named, the engine refuses if there is none.
       let isEmpty = receipt.status == "final" && receipt.orders.isEmpty
-      return ReceiptFacts(note: isEmpty ? "no \(triggers ? "triggers" : "orders") to cancel" : note)
+      let notes = [isEmpty ? "no \(triggers ? "triggers" : "orders") to cancel" : nil, note].compactMap(\.self)
+      return ReceiptFacts(note: notes.isEmpty ? nil : notes.joined(separator: "; "))
     }
-    try await signing.send(mode: mode, seal: seal, adding: adding) { terms in
-      try actions ?? [.cancel(selector(terms))]
-    }
+    try await signing.send(with: key, terms: terms, mode: mode, seal: seal, adding: adding) { _ in actions }
   }
 
   private func selector(_ terms: NetworkTerms) throws -> CancelSelector {
     if let id { return .order(id) }
     if let clientId { return .client(clientId) }
     if let label { return .label(label) }
+    if let scope = try scope(terms) { return all ? scope.withTriggers : .resting(scope) }
+    return quotes ? .quotes : triggers ? .triggers : .all
+  }
+
+  private func scope(_ terms: NetworkTerms) throws -> RestingScope? {
     if let instrument { return .instrument(try terms.instrument(instrument)) }
     if let expiry {
       let future = try terms.instrument(underlying.map { "\($0)-\(expiry)" } ?? expiry)
       return .expiry(future.underlying, future.expiry)
     }
     if let underlying { return .underlying(try terms.underlying(underlying)) }
-    if let side { return .side(side == .buy ? .buy : .sell) }
-    return quotes ? .quotes : triggers ? .triggers : .all
+    return side.map { .side($0 == .buy ? .buy : .sell) }
   }
 }

@@ -123,10 +123,14 @@ struct QuoteCommand: AsyncParsableCommand {
 
 struct LeaseCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "lease", abstract: "Set a dead man's switch that cancels all orders after inactivity.",
-    discussion: "Every transaction from the account resets the timer. `novation query account` shows when it expires.")
+    commandName: "lease", abstract: "Set a dead man's switch that cancels a key's orders after inactivity.",
+    discussion: """
+      The switch belongs to the key that signs it. Only that key's transactions reset the timer, and it cancels only the \
+      orders that this key placed or last amended. A stop or take-profit that closes a position stays. \
+      `novation query account` shows each key's switch. Before protocol version 7, all keys of an account share one.
+      """)
   @Option(help: "Inactivity timeout, such as 30s.") var span: String?
-  @Flag(help: "Turn the switch off. The orders stay.") var off: Bool = false
+  @Flag(help: "Turn this key's switch off. The orders stay.") var off: Bool = false
   @OptionGroup var signing: SigningOptions
 
   func validate() throws {

@@ -1,6 +1,6 @@
-// Cancels the resting orders of a selection, and leaves its stops.
+// Cancels the resting orders of a selection and leaves its stops, on a network before protocol version 7.
 //
-// The network's mass cancels take both. But a trader who clears her bids in an instrument does not mean to leave her position
+// Such a network's mass cancels take both. But a trader who clears her bids in an instrument does not mean to leave her position
 // there without its stop. So if the selection has stops, its orders are cancelled by their IDs.
 
 import APIModel
@@ -15,13 +15,13 @@ struct RestingOrderCancel {
   /// How many stops and take-profits of the selection stay.
   let stopsKept: Int
 
-  init(_ selector: CancelSelector, of account: AccountDocument, terms: NetworkTerms) throws(CommandFailure) {
-    stopsKept = account.triggers.count { Self.selects(selector, $0.instrument, side: $0.side, terms: terms) }
+  init(_ scope: RestingScope, of account: AccountDocument, terms: NetworkTerms) throws(CommandFailure) {
+    stopsKept = account.triggers.count { Self.selects(scope, $0.instrument, side: $0.side, terms: terms) }
     guard stopsKept > 0 else {
-      actions = [.cancel(selector)]
+      actions = [.cancel(scope.withTriggers)]
       return
     }
-    let selected = account.orders.filter { Self.selects(selector, $0.instrument, side: $0.side, terms: terms) }
+    let selected = account.orders.filter { Self.selects(scope, $0.instrument, side: $0.side, terms: terms) }
     actions = selected.compactMap { UInt64($0.id) }.map { .cancel(.order($0)) }
     guard (1...Limits.maxActions).contains(actions.count) else {
       throw CommandFailure(
@@ -33,14 +33,13 @@ struct RestingOrderCancel {
     }
   }
 
-  private static func selects(_ selector: CancelSelector, _ name: String, side: String, terms: NetworkTerms) -> Bool {
+  private static func selects(_ scope: RestingScope, _ name: String, side: String, terms: NetworkTerms) -> Bool {
     guard let instrument = try? terms.instrument(name) else { return false }
-    switch selector {
+    switch scope {
     case .instrument(let wanted): return instrument == wanted
     case .underlying(let wanted): return instrument.underlying == wanted
     case .expiry(let underlying, let expiry): return instrument.underlying == underlying && instrument.expiry == expiry
     case .side(let wanted): return Side(name: side) == wanted
-    default: return false
     }
   }
 }

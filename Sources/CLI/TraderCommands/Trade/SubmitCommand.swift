@@ -20,8 +20,8 @@ struct SubmitCommand: AsyncParsableCommand {
            "quantity": "0.5", "price": "1250.25", "postOnly": true},
           {"type": "cancel", "order": "17"}]}
       An action's type is \(ActionDocument.types). The type link places linked orders, such as a bracket. What \
-      `novation link` sends to another network has the type interchain. An amend gives either the remaining \
-      quantity, or a total that includes what has filled. Instead of an instrument, a place can give a spread's \
+      `novation link` sends to another network has the type interchain. An amend changes only what it names: the price, a \
+      trigger's level, and the remaining quantity or a total that includes what has filled. Instead of an instrument, a place can give a spread's \
       "legs", each with its instrument and ratio.
 
       A signed transaction may have been sent before. If this attempt is refused, its outcome is therefore unknown \
@@ -80,7 +80,8 @@ struct SubmitCommand: AsyncParsableCommand {
       timeout: options.timeout.timeout.duration)
     let named =
       seal.sealed ? document : try await ActionDocument.namingCombos(in: document, terms: terms, directory: directory)
-    var actions = try await ActionDocument(named, terms: terms, cipher: cipher).withExitDefaults(
+    let entered = try ActionDocument(named, terms: terms, cipher: cipher).suited(to: options.knownRules)
+    var actions = try await entered.withExitDefaults(
       of: account ?? AccountID(opened.publicKey), at: options.api(isSealed: seal.sealed), terms: terms,
       isSealed: seal.sealed, timeout: options.timeout.timeout.duration)
     if !seal.sealed {

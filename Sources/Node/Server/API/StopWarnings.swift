@@ -1,7 +1,7 @@
 // Warns of stop and take-profit orders that outlast a position.
 //
-// A trigger belongs to the account, and not to a position. A trader who closes a long position by hand keeps its sell stop,
-// and that stop then guards the next long position at a level that was chosen for the old one. So the receipt that closes a
+// A reduce-only trigger ends with its position (REDUCE-6). Any other trigger stays, and so does every trigger before protocol
+// version 7. It would then guard the next position at a level that was chosen for the old one. So the receipt that closes a
 // position names the triggers that remain, and the receipt that opens one names the older triggers that now apply.
 
 import APIModel
@@ -69,8 +69,11 @@ enum StopWarnings {
     var warnings: [StopWarningDocument] = []
     for effect in effects.sorted(by: { $0.instrument < $1.instrument }) {
       var triggers = older.filter { $0.order.instrument == effect.instrument && $0.order.side == effect.side }
-      // A market stop that has fired ends by itself once its position is closed (REDUCE-2).
-      if effect.kind == .remains { triggers.removeAll { $0.fired != nil } }
+      if effect.kind == .remains {
+        // These end by themselves once the position is closed.
+        let endsExits = clearing.rules.guardsPositions
+        triggers.removeAll { $0.fired != nil || endsExits && $0.order.reduceOnly }
+      }
       guard !triggers.isEmpty else { continue }
       let name = InstrumentName.format(effect.instrument, underlyings: clearing.terms.underlyings)
       let text = message(effect.kind, onceFilled: effect.onceFilled, about: triggers, on: effect.side, in: name)

@@ -214,6 +214,7 @@ public struct DocumentWriter: ~Copyable {
     json.number(point.height)
     json.key("lease")
     if let lease = view.lease { json.encode(LeaseDocument(lease)) } else { json.literal("null") }
+    list("leases", view.leases) { $0.json.encode(LeaseDocument($1)) }
     json.key("margin")
     append(view.margin, view.limits)
     list("orders", view.orders) { $0.append($1, total: totals[$1.id]) }

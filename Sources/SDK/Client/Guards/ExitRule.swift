@@ -58,7 +58,7 @@ struct ExitRule {
   private func unfillableLimit(of trigger: TriggerOrder) -> PriceRule.Objection? {
     let order = trigger.order
     let canRest = order.timeInForce != .ioc && order.timeInForce != .fok
-    // A take-profit that can rest waits in the book for its price, which is what its owner wants.
+    // A take-profit that is not immediate waits for its price, which is what its owner wants.
     guard !trigger.isMarket, trigger.isStop || !canRest, let basis = basis(of: trigger) else { return nil }
     guard !order.postOnly else {
       return PriceRule.Objection(
@@ -82,7 +82,7 @@ struct ExitRule {
 
   /// The mark minus the price that the trigger watches. Nil for an option on the index, which says nothing about its price.
   private func basis(of trigger: TriggerOrder) -> Price? {
-    guard trigger.source == .mark || trigger.order.instrument.kind == .future else { return nil }
+    guard trigger.hasLevelOfContract else { return nil }
     return prices.mark.subtracting(watchedPrice(of: trigger))
   }
 

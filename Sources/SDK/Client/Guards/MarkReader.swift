@@ -86,8 +86,8 @@ final class MarkReader: Sendable {
     async throws(CommandFailure)
   {
     guard !known.hasOrders(of: account, since: oldest) else { return }
-    let orders = try await read(AccountDocument.self, at: RequestPath("accounts", account.hex), timeout)?.orders ?? []
-    remember { $0.noteAllOrders(orders, of: account) }
+    let document = try await read(AccountDocument.self, at: RequestPath("accounts", account.hex), timeout)
+    remember { $0.noteAllOrders(in: document, of: account, underlyings: underlyings) }
   }
 
   /// Nil if the node says that there is no such thing. The network then rejects the order, and explains why.

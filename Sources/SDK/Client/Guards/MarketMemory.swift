@@ -43,6 +43,8 @@ struct MarketMemory: Sendable {
     let side: Side
     let price: Price
     let isReduceOnly: Bool
+    /// Nil for an order in the book.
+    var waiting: GuardedTrigger?
     let seenAt: ContinuousClock.Instant = .now
   }
 
@@ -100,13 +102,24 @@ struct MarketMemory: Sendable {
     orders[OrderKey(account: account, reference: reference)]
   }
 
-  mutating func noteAllOrders(_ documents: [OrderDocument], of account: AccountID) {
+  mutating func noteAllOrders(in whole: AccountDocument?, of account: AccountID, underlyings: [UnderlyingTerms]) {
     forgetOrdersIfFull()
-    for document in documents {
+    let resting = whole?.orders ?? []
+    for document in resting {
       guard let id = UInt64(document.id), let price = Price(usd: document.price), let side = Side(name: document.side)
       else { continue }
       let order = OpenOrder(
         instrument: document.instrument, side: side, price: price, isReduceOnly: document.reduceOnly)
+      note(order, id: id, clientID: document.clientId, of: account)
+    }
+    for document in whole?.triggers ?? [] {
+      guard let id = UInt64(document.id),
+        let waiting = GuardedTrigger(document, beside: resting, underlyings: underlyings)
+      else { continue }
+      let terms = waiting.trigger.order
+      let order = OpenOrder(
+        instrument: document.instrument, side: terms.side, price: terms.price, isReduceOnly: terms.reduceOnly,
+        waiting: waiting)
       note(order, id: id, clientID: document.clientId, of: account)
     }
     ordersReadAt[account] = .now
@@ -116,7 +129,10 @@ struct MarketMemory: Sendable {
   mutating func noteOrders(in receipt: ReceiptDocument, of account: AccountID, mayBeReduceOnly: Bool) {
     forgetOrdersIfFull()
     for document in receipt.orders {
-      guard let id = UInt64(document.id), let price = Price(usd: document.price) else { continue }
+      guard let id = UInt64(document.id) else { continue }
+      // A receipt does not give a trigger's new terms, so the next amendment reads them.
+      if document.state == "waiting" { note(nil, id: id, clientID: document.clientId, of: account) }
+      guard document.state != "waiting", let price = Price(usd: document.price) else { continue }
       let known = order(.order(id), of: account)
       // The receipt of an amendment does not give the side.
       guard let side = document.side.flatMap({ Side(name: $0) }) ?? known?.side else { continue }
@@ -126,7 +142,7 @@ struct MarketMemory: Sendable {
     }
   }
 
-  private mutating func note(_ order: OpenOrder, id: OrderID, clientID: String?, of account: AccountID) {
+  private mutating func note(_ order: OpenOrder?, id: OrderID, clientID: String?, of account: AccountID) {
     orders[OrderKey(account: account, reference: .order(id))] = order
     guard let clientID = clientID.flatMap({ UInt64($0) }) else { return }
     orders[OrderKey(account: account, reference: .client(clientID))] = order

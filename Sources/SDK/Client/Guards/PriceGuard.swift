@@ -99,9 +99,9 @@ public final class PriceGuard: Sendable {
   }
 
   private func objectionToExits(in request: PricedRequest) -> PriceRule.Objection? {
-    request.triggers.compactMap { trigger, entry in
-      let listing = reader.known.contracts.listing(reader.rule.name(trigger.order.instrument))
-      return listing.flatMap(ExitRule.init)?.objection(to: trigger, after: entry)
+    (request.triggers + reader.rule.amendedTriggers(in: request)).compactMap { guarded in
+      let listing = reader.known.contracts.listing(reader.rule.name(guarded.trigger.order.instrument))
+      return listing.flatMap(ExitRule.init)?.objection(to: guarded.trigger, after: guarded.entry)
     }.first
   }
 

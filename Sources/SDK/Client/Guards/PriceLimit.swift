@@ -47,6 +47,17 @@ public struct PriceLimit: Sendable {
     self.init(order.instrument, order.side, price, use, isReduceOnly: order.reduceOnly)
   }
 
+  /// `linked` are the triggers of its pair. A stop and a take-profit can share one limit, which then lies beyond the stop.
+  init(_ trigger: TriggerOrder, beside linked: [TriggerOrder] = []) {
+    let order = trigger.order
+    let sharing = linked.filter { $0.order.price == order.price && $0.order.instrument == order.instrument }
+      .filter { $0.source == trigger.source || order.instrument.kind == .future }
+    let level = sharing.map(\.level).reduce(trigger.level, order.side == .buy ? max : min)
+    let use = Use.triggered(level: trigger.hasLevelOfContract ? level : nil)
+    self.init(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
+    indexLevel = trigger.hasLevelOfContract ? nil : level
+  }
+
   init(_ instrument: InstrumentID, _ side: Side, _ price: Price, _ use: Use, isReduceOnly: Bool = false) {
     legs = [ComboLeg(instrument: instrument, ratio: 1)]
     self.side = side

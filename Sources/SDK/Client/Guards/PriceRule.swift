@@ -27,7 +27,12 @@ struct PriceRule {
   /// Those of the request, of its amendments whose orders are known, and of its volatility orders.
   func limits(in request: PricedRequest) -> [PriceLimit] {
     request.limits + request.amendments.compactMap { limit(of: $0, by: request.account) }
-      + request.volatilityOrders.compactMap(limit)
+      + amendedTriggers(in: request).map { PriceLimit($0.trigger) } + request.volatilityOrders.compactMap(limit)
+  }
+
+  /// The known triggers as the amendments would leave them.
+  func amendedTriggers(in request: PricedRequest) -> [GuardedTrigger] {
+    request.amendments.compactMap { known.order($0.order, of: request.account)?.waiting?.amended(by: $0) }
   }
 
   func onlyReduces(_ request: PricedRequest) -> Bool {
@@ -98,10 +103,11 @@ struct PriceRule {
   func name(_ instrument: InstrumentID) -> String { InstrumentName.format(instrument, underlyings: underlyings) }
 
   private func limit(of amendment: AmendOrder, by account: AccountID) -> PriceLimit? {
-    guard let order = known.order(amendment.order, of: account), order.price != amendment.price,
+    guard let order = known.order(amendment.order, of: account), order.waiting == nil,
+      let price = amendment.price, price != order.price,
       let instrument = InstrumentName.parse(order.instrument, underlyings: underlyings)
     else { return nil }
-    var limit = PriceLimit(instrument, order.side, amendment.price, .resting, isReduceOnly: order.isReduceOnly)
+    var limit = PriceLimit(instrument, order.side, price, .resting, isReduceOnly: order.isReduceOnly)
     limit.formerPrice = order.price
     return limit
   }

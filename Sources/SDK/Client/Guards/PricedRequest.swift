@@ -7,11 +7,11 @@ struct PricedRequest {
   let account: AccountID
   /// Those of the amendments and volatility orders are missing, because they follow from what a node knows.
   private(set) var limits: [PriceLimit] = []
+  /// Those that name a price or a level, of orders that this transaction does not place.
   private(set) var amendments: [AmendOrder] = []
   private(set) var volatilityOrders: [VolatilityOrder] = []
   private(set) var quotes: [Quote] = []
-  /// Each with the order whose fills it closes, if they form a bracket.
-  private(set) var triggers: [(trigger: TriggerOrder, entry: PlaceOrder?)] = []
+  private(set) var triggers: [GuardedTrigger] = []
   /// All new orders, with those of triggers.
   private(set) var orders: [PlaceOrder] = []
 
@@ -21,11 +21,11 @@ struct PricedRequest {
     for action in actions {
       switch action {
       case .place(let order): add(order)
-      case .trigger(let trigger): add(trigger, beside: [], after: nil)
+      case .trigger(let trigger): add(GuardedTrigger(trigger: trigger), beside: [])
       case .linked(let linked):
         if let order = linked.order { add(order) }
         let entry = linked.kind == .oneTriggersOther ? linked.order : nil
-        for trigger in linked.triggers { add(trigger, beside: linked.triggers, after: entry) }
+        for trigger in linked.triggers { add(GuardedTrigger(trigger: trigger, entry: entry), beside: linked.triggers) }
       case .placeInVolatility(let wanted):
         volatilityOrders.append(wanted)
         orders.append(wanted.order)
@@ -58,23 +58,21 @@ struct PricedRequest {
 
   /// No node knows an order yet that this transaction places.
   private mutating func add(_ amendment: AmendOrder) {
-    let placed = orders.last { $0.clientID.map(OrderReference.client) == amendment.order }
-    if let placed { limits.append(PriceLimit(placed, at: amendment.price)) } else { amendments.append(amendment) }
+    guard amendment.price != nil || amendment.level != nil else { return }
+    guard let placed = orders.last(where: { $0.clientID.map(OrderReference.client) == amendment.order }) else {
+      return amendments.append(amendment)
+    }
+    if let amended = triggers.last(where: { $0.trigger.order == placed })?.amended(by: amendment) {
+      add(amended, beside: [])
+    } else if let price = amendment.price {
+      limits.append(PriceLimit(placed, at: price))
+    }
   }
 
-  private mutating func add(_ trigger: TriggerOrder, beside linked: [TriggerOrder], after entry: PlaceOrder?) {
-    triggers.append((trigger, entry))
-    let order = trigger.order
-    let isLevelOfContract = trigger.source == .mark || order.instrument.kind == .future
-    // A stop and a take-profit can share one limit, which then lies beyond the stop.
-    let sharing = linked.filter { $0.order.price == order.price && $0.order.instrument == order.instrument }
-      .filter { $0.source == trigger.source || order.instrument.kind == .future }
-    let level = sharing.map(\.level).reduce(trigger.level, order.side == .buy ? max : min)
-    let use = PriceLimit.Use.triggered(level: isLevelOfContract ? level : nil)
-    var limit = PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
-    limit.indexLevel = isLevelOfContract ? nil : level
-    limits.append(limit)
-    orders.append(order)
+  private mutating func add(_ guarded: GuardedTrigger, beside linked: [TriggerOrder]) {
+    triggers.append(guarded)
+    limits.append(PriceLimit(guarded.trigger, beside: linked))
+    orders.append(guarded.trigger.order)
   }
 
   private mutating func add(_ quote: Quote) {
