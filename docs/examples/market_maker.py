@@ -2,7 +2,7 @@
 """Quote options around their marks on a Novation network.
 
 Needs Python 3.11 and PyNaCl. docs/spec/market/transactions.md specifies everything that this program sends and reads.
-Give it an account of its own: if it dies, its lease cancels all the account's orders.
+Give it a key of its own: if it dies, its lease cancels all of that key's orders.
 It does not hedge, and it believes the node's marks and instruments, so use a node that you trust.
 """
 

@@ -43,7 +43,7 @@ def python_action(fields: Fields, client: n.Client) -> n.Action:
                 return n.OneTriggersOther(_python_order(fields["order"]), triggers)
             return n.OneCancelsOther(_python_order(fields["order"]) if "order" in fields else triggers[0], triggers[-1])
         case "amend":
-            sizes = {key: fields[key] for key in ("price", "quantity", "total") if key in fields}
+            sizes = {key: fields[key] for key in ("price", "quantity", "total", "level") if key in fields}
             return n.Amend(client_id=client_id, **sizes)
         case "quote":
             return n.MassQuote([_python_quote(row) for row in fields["quotes"]])
@@ -171,6 +171,7 @@ class CcxtSender(Sender):
         params = self._params(fields) | ({"allowFarPrice": True} if row.get("override") else {})
         if fields.get("type") == "amend":
             amount = fields.get("total", fields.get("quantity"))
+            params["triggerPrice"] = fields.get("level")
             return exchange.edit_order(None, None, None, None, amount, fields.get("price"), params)
         for each in row["action"].get("triggers", ()):
             limit = {} if each["trigger"].get("market") else {"price": each["price"]}
@@ -245,7 +246,7 @@ class CommandSender(FileSender):
         "clientId": "client-id",
         "timeInForce": "time-in-force",
         "display": "iceberg",
-        **{key: key for key in ("instrument", "side", "quantity", "total", "price", "volatility")},
+        **{key: key for key in ("instrument", "side", "quantity", "total", "price", "level", "volatility")},
     }
 
     def prepare(self, row: Fields) -> None:

@@ -162,7 +162,7 @@ class CcxtExitTests(TwoTraders):
     def test_an_exit_that_fires_closes_the_position_and_cancels_the_other(self) -> None:
         symbol, mark = self.contract("-5250-P")
         # The entry is so cheap that the mark is already beyond its target.
-        cheap, target = mark * 8 // 10, mark * 85 // 100
+        cheap, target = mark * 8 // 10, mark * 83 // 100
         self.offer(symbol, 1, cheap + 1, allowFarPrice=True)
         patiently(self.maker.create_order, symbol, "limit", "buy", 1, cheap)
         params = {"stopLoss": mark / 2, "takeProfit": {"triggerPrice": target, "price": cheap}, "allowFarPrice": True}

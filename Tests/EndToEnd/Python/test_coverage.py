@@ -24,6 +24,7 @@ ACTIONS_LEFT_OUT = {
 ROUTES_LEFT_OUT = {
     "/healthz /readyz": "they are for load balancers",
     "/v1/blocks /v1/blocks?from /v1/blocks?limit /v1/records?after": "binary data for relayers and attesters",
+    "/v1/links/*?cursor": "`link` follows the pages by itself",
     "/v1/certificates/*?votes": "the package does not verify votes",
 }
 # These calls pass any filter on, or set the parameters themselves.
@@ -96,7 +97,8 @@ class CoverageTests(unittest.TestCase):
     def test_orders_and_cancels_have_each_choice(self) -> None:
         self.assertEqual(tuple(cases("ClearingModel/**/*", "TimeInForce")), get_args(TimeInForce))
         self.assertEqual(tuple(cases("ClearingModel/**/*", r"SelfTrade\w*")), get_args(SelfTrade))
-        self.assertEqual(len(cases("Action", "CancelSelector")), len(dataclasses.fields(Cancel)))
+        # `resting` has no field, because it is what four of the others send by default.
+        self.assertEqual(len(cases("Action", "CancelSelector").keys() - {"resting"}), len(dataclasses.fields(Cancel)))
 
     def test_each_public_route_and_parameter_has_a_query(self) -> None:
         routes = source("Routes")

@@ -147,10 +147,30 @@ class ExitTests(TwoTraders):
         for selection in (f"--instrument {name}", "--underlying ETH", "--expiry ETH-24JUN26", "--side sell"):
             offers = execute(self.trader, *(n.Place(name, "sell", "0.1", price * 2) for _ in range(2))).orders
             self.assertEqual(ids(self.succeeds(f"cancel {selection}")["orders"]), [str(row.id) for row in offers])
-        self.assertIn("add --all", self.command(f"cancel --instrument {name}").stderr)
+        self.assertIn("add --all", self.succeeds(f"cancel --instrument {name} --sealed --seal-expiry 2m")["note"])
+        self.succeeds("submit -", {"type": "cancel", "side": "sell"})
         self.assertEqual(len(self.triggers()), 1)
         self.succeeds(f"cancel --instrument {name} --all")
         self.assertEqual(self.triggers(), [])
+        execute(self.trader, stop)
+        self.succeeds("submit -", {"type": "cancel", "side": "sell", "all": True})
+        self.assertEqual(self.triggers(), [])
+
+    def test_the_command_gives_each_exit_its_own_limit(self) -> None:
+        name = name_of(self.long("-2800-P")[0])
+        pair, bracket = "--side sell --price 20", "--side buy --price 10 --oto --trigger-price 20"
+        levels = f"--instrument {name} --quantity 1 --stop 25 --take-profit 1000 --allow-far-price"
+        for terms in (pair, bracket):
+            for option, limits in (
+                ("", [(20, None), (990, True)]),
+                ("--take-profit-limit 995", [(20, None), (995, None)]),
+            ):
+                self.succeeds(f"order place {terms} {levels} {option}")
+                self.assertEqual([(row.price, row.market) for row in self.triggers()], limits)
+                execute(self.trader, n.Cancel(all=True))
+        on_index = f"order place {pair} --instrument {name} --quantity 1 --trigger index --stop 4500 --take-profit 2500"
+        self.assertIn("--take-profit-limit", self.command(on_index).stderr)
+        self.succeeds(f"{on_index} --take-profit-limit 400 --allow-far-price")
 
     def test_a_market_order_that_fills_in_part_says_so(self) -> None:
         symbol, price = self.contract("-4550-C")

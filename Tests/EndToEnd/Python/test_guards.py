@@ -113,9 +113,18 @@ class GuardTests(unittest.TestCase):
             self.assertEqual(execute(sender, bid, sealed=True).orders[0].state, "open")
         self.assertEqual([path for path in reads if CALL in path], [])
 
-    def test_a_sealed_amendment_needs_a_price(self) -> None:
-        with self.assertRaisesRegex(n.InvalidInput, "a sealed Amend needs a price"):
-            self.sender.submit(n.Amend(order=1, quantity=1), sealed=True)
+    def test_a_sealed_amendment_needs_no_price(self) -> None:
+        order = execute(self.sender, n.Place(CALL, "buy", 2, 100)).orders[0].id
+        amended = execute(self.sender, n.Amend(order=order, quantity=1), sealed=True).orders[0]
+        self.assertEqual((amended.price, amended.remaining), (100, 1))
+
+    def test_a_stop_is_guarded_when_its_own_transaction_amends_it_and_after_each_amendment(self) -> None:
+        stop = n.Stop(n.Place(CALL, "sell", 1, 190, client_id=906), 200)
+        below_limit = n.Amend(client_id=906, level=180)
+        self.assertRaisesRegex(n.InvalidInput, "hardly ever fill", self.sender.submit, stop, below_limit)
+        execute(self.sender, stop)
+        execute(self.sender, n.Amend(client_id=906, level=300, price=290))
+        self.assertRaisesRegex(n.InvalidInput, "limit of 290", self.sender.submit, n.Amend(client_id=906, level=250))
 
     def test_a_mark_from_before_a_fall_passes_nothing_for_long(self) -> None:
         proxy, sender = self.behind_proxy()
@@ -187,12 +196,14 @@ class GuardTests(unittest.TestCase):
             sender.sign(n.TransferPositions("ab" * 32, {CALL: 1}, 5000))
 
     def test_an_amendment_without_a_price_keeps_it(self) -> None:
+        _, sender = self.behind_proxy()
         order = execute(self.sender, n.Place(CALL, "buy", 2, "100.3")).orders[0].id
-        amended = execute(self.sender, n.Amend(order=order, quantity=1)).orders[0]
-        self.assertEqual((amended.price, amended.remaining), (Decimal("100.3"), 1))
-        with self.assertRaisesRegex(n.InvalidInput, "no open order with client ID 999"):
+        with recorded_reads() as reads:
+            amended = execute(sender, n.Amend(order=order, quantity=1)).orders[0]
+        self.assertEqual((amended.price, amended.remaining, reads), (Decimal("100.3"), 1, []))
+        with self.assertRaisesRegex(n.Rejected, "unknownOrder"):
             self.sender.submit(n.Amend(client_id=999, quantity=1))
-        with self.assertRaisesRegex(n.InvalidInput, "a price, a quantity or both"):
+        with self.assertRaisesRegex(n.InvalidInput, "a price, a quantity or a level"):
             self.sender.submit(n.Amend(order=order))
 
     def test_rounding_never_makes_an_order_worse_or_larger(self) -> None:
@@ -219,7 +230,7 @@ class GuardTests(unittest.TestCase):
         # A put falls as the index rises, however its name is written.
         execute(self.sender, n.Stop(n.Place("eth-24jun26-3850-p", "sell", 1, 500), 9000, source="index"))
         self.assertEqual(self.client.account(self.sender.account).details.triggers[0].when, "atOrAbove")
-        self.assertEqual(len(execute(self.sender, n.Cancel(underlying="eth")).orders), 1)
+        self.assertEqual(len(execute(self.sender, n.Cancel(underlying="eth", all=True)).orders), 1)
 
     def test_a_move_that_may_be_a_percentage_is_named(self) -> None:
         with self.assertWarnsRegex(UserWarning, "spot 5 is read as 500%"):

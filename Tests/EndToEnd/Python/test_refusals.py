@@ -198,8 +198,8 @@ class StopWarningTests(RefusalCase):
         self.assertEqual(sum(fill.quantity for fill in receipt.fills), Decimal(quantity))
         return receipt
 
-    def stop(self) -> Stop:
-        return Stop(Place(self.future.name, "sell", 2, self.mark - 410, reduce_only=True), self.mark - 400)
+    def stop(self, *, reduce_only: bool = False) -> Stop:
+        return Stop(Place(self.future.name, "sell", 2, self.mark - 410, reduce_only=reduce_only), self.mark - 400)
 
     def found(self, receipt: Receipt) -> list[tuple[str, bool, list[int]]]:
         return [(warning.kind, warning.once_filled, warning.orders) for warning in receipt.stop_warnings]
@@ -226,6 +226,13 @@ class StopWarningTests(RefusalCase):
         order = f"order place --side sell --quantity 1 --price {self.mark + 50} --instrument {self.future.name}"
         self.assertRegex(self.command(*order.split(), *signer).stdout, f"Once this order fills.*order cancel {stop}")
         self.assertEqual(self.command("order", "cancel", str(stop), *signer).returncode, 0)
+
+    def test_a_reduce_only_stop_is_not_named_because_it_ends_with_its_position(self) -> None:
+        self.take("buy", 1)
+        execute(self.owner, self.stop(reduce_only=True))
+        self.assertEqual(self.found(execute(self.owner, Place(self.future.name, "sell", 1, self.mark + 50))), [])
+        execute(self.owner, Cancel(side="sell"))
+        self.assertEqual([self.found(self.take(side, 1)) for side in ("sell", "buy")], [[], []])
 
     def test_a_stop_in_another_instrument_is_not_named(self) -> None:
         execute(self.owner, Stop(Place("ETH-24JUN26-3850-C", "sell", 1, 90, reduce_only=True), 100))

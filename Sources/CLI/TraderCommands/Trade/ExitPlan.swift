@@ -29,6 +29,8 @@ struct ExitPlan {
   private var exits: [Exit] = []
   /// Whether an exit without a limit is a market one (REDUCE-2). Otherwise its price from `marketLimits` is its limit.
   private let isAtMarket: Bool
+  /// Whether --time-in-force concerns what waits. Otherwise the command has chosen ioc for it.
+  private let hasOwnTimeInForce: Bool
 
   /// `limit` is the command's --price, and `hasProtection` says whether it has --protection.
   init(_ options: TriggerOptions, limit: Price?, hasProtection: Bool, rules: ProtocolRules) {
@@ -36,6 +38,7 @@ struct ExitPlan {
     self.rules = rules
     // In linked orders, --price and --protection belong to the order that is placed now.
     isAtMarket = rules.retriesStops && (options.isLinked || !hasProtection)
+    hasOwnTimeInForce = !options.isLinked && limit != nil
     let given = options.isLinked ? options.triggerPrice?.value : limit
     if let stop = options.stop { exits.append(Exit(isStop: true, level: stop.value, limit: given)) }
     if let takeProfit = options.takeProfit {
@@ -79,9 +82,9 @@ struct ExitPlan {
       return "\(limited). An exit keeps trying at its limit, and the rest of an entry is cancelled"
     }
     let trying = unlimited.map { exit in
-      let waitsAgain = !exit.isStop && rules.guardsPositions
-      return
-        "\(exit.name) \(trades) near \(waitsAgain ? "its level, or waits again" : "the mark until the position is closed")"
+      let followsMark = exit.isStop || !rules.guardsPositions
+      let place = followsMark ? "the mark until the position is closed" : "its level, or waits again"
+      return "\(exit.name) \(trades) near \(place)"
     }.joined(separator: ", and ")
     if onlyCloses { return "once triggered, \(trying)" }
     return "once triggered, \(trying). If there is no position to close, \(limited); any rest is cancelled"
@@ -93,7 +96,9 @@ struct ExitPlan {
     var order = waiting
     order.price = exit.limit ?? marketLimits?.limit(order.side, at: exit.level) ?? 0
     // A take-profit that is given a limit waits for that price, even if it is the level itself.
-    if !exit.isStop, options.takeProfitLimit != nil, order.timeInForce == .ioc { order.timeInForce = .gtc }
+    if !exit.isStop, options.takeProfitLimit != nil, !hasOwnTimeInForce, order.timeInForce == .ioc {
+      order.timeInForce = .gtc
+    }
     // A market order can neither rest nor insist on its whole quantity, so any other keeps its price as a limit.
     let isPlain = order.timeInForce != .fok && !order.postOnly && order.display == 0
     let isMarket = exit.limit == nil && isAtMarket && isPlain

@@ -9,14 +9,13 @@ struct GuardedTrigger: Sendable {
   /// The order whose fills it closes, if they form a bracket.
   var entry: PlaceOrder?
 
-  /// An exit keeps trying whatever its time in force. A trigger without a limit still carries a price, which does not move with
-  /// its level, and which binds only an entry.
+  /// An exit keeps trying whatever its time in force. A trigger without a limit still carries a price, which the network
+  /// moves with its level (AMEND-2).
   func amended(by amendment: AmendOrder) -> GuardedTrigger {
-    let isExit = trigger.order.reduceOnly
     var changed = trigger
     changed.level = amendment.level ?? trigger.level
-    changed.isMarket = trigger.isMarket && isExit && amendment.price == nil
-    if isExit { changed.order.timeInForce = .gtc }
+    changed.isMarket = trigger.isMarket && amendment.price == nil
+    if trigger.order.reduceOnly { changed.order.timeInForce = .gtc }
     if let price = amendment.price {
       changed.order.price = price
     } else if changed.isMarket, changed.hasLevelOfContract {

@@ -34,6 +34,9 @@ Side = Literal["buy", "sell"]
 TimeInForce = Literal["gtc", "ioc", "fok", "gtt", "auctionOnly", "gth"]
 SelfTrade = Literal["cancelMaker", "cancelTaker", "cancelBoth", "decrement"]
 
+# It stands before another selector, and limits that to resting orders.
+_RESTING_SELECTOR: int = 9
+
 
 class Action(ABC):
     """One step of a transaction. Its fields are checked when it is signed."""
@@ -233,7 +236,11 @@ class Place(Action):
 
 @dataclass(frozen=True, kw_only=True)
 class Cancel(Action):
-    """Cancels the orders and triggers that exactly one field selects. `expiry` is written like BTC-27MAR26."""
+    """Cancels what exactly one field selects. `expiry` is written like BTC-27MAR26.
+
+    `instrument`, `underlying`, `expiry` and `side` select resting orders, so that a position keeps its stop. With
+    `all=True` beside them they select stops and take-profits too, as they always do before protocol version 7.
+    """
 
     order: int | None = None
     client_id: int | None = None
@@ -245,6 +252,10 @@ class Cancel(Action):
     quotes: bool = False
     triggers: bool = False
     all: bool = False
+
+    @property
+    def _has_scope(self) -> bool:
+        return any(scope is not None for scope in (self.instrument, self.underlying, self.expiry, self.side))
 
     def _encode(self, names: Names) -> bytes:
         selectors: dict[str, tuple[int, Callable[[Any], bytes]]] = {
@@ -259,14 +270,16 @@ class Cancel(Action):
             "label": (8, _label),
             "triggers": (30, lambda _: b""),
         }
-        given = [(name, value) for name, value in vars(self).items() if value is not None and value is not False]
+        fields = {**vars(self), "all": False} if self._has_scope and self.all is True else vars(self)
+        given = [(name, value) for name, value in fields.items() if value is not None and value is not False]
         if len(given) != 1:
             raise InvalidInput(f"Cancel takes exactly one of {', '.join(selectors)}")
         name, value = given[0]
         if name in ("quotes", "triggers", "all") and value is not True:
             raise InvalidInput(f"{name} must be True or False, not {value!r}")
         tag, encode = selectors[name]
-        return bytes([1, tag]) + encode(value)
+        leaves_triggers = self._has_scope and not self.all
+        return bytes([1, _RESTING_SELECTOR, tag] if leaves_triggers else [1, tag]) + encode(value)
 
 
 def _expiry(name: str, names: Names) -> bytes:
@@ -283,7 +296,8 @@ class Amend(Action):
     From protocol version 6, `total` can take the place of `quantity`. It includes what has filled, also while the
     amendment is on its way. A total that is filled already cancels the order.
 
-    Without a `price`, the trader first reads the order's present one, which costs a request. A sealed one needs it.
+    From version 7 it can also change a stop or a take-profit: its `level`, its size, and as `price` its limit. Before
+    that version the network needs a price, so the trader reads the present one, and a sealed amendment must give it.
     """
 
     order: int | None = None
@@ -291,6 +305,7 @@ class Amend(Action):
     price: Amount | None = None
     quantity: Amount | None = None
     total: Amount | None = None
+    level: Amount | None = None
 
     def _encode(self, names: Names) -> bytes:
         if self.order is not None and self.client_id is None:
@@ -303,13 +318,13 @@ class Amend(Action):
             raise InvalidInput("Amend takes at most one of quantity and total")
         tag, name, size = (2, "quantity", self.quantity) if self.total is None else (231, "total", self.total)
         quantity = positive_or_none(size, CONTRACTS, name, "keeps it, and Cancel removes the order")
-        if self.price is None:
-            raise InvalidInput(
-                "Amend needs a price, a quantity or both"
-                if size is None
-                else "this Amend needs the order's price, which AsyncTrader.sign cannot read: give it, or use submit"
-            )
-        return bytes([tag]) + target + quantity + money(self.price, "price")
+        if self.price is not None and self.level is None:
+            return bytes([tag]) + target + quantity + money(self.price, "price")
+        if size is None and self.level is None:
+            raise InvalidInput("Amend needs a price, a quantity or a level")
+        price = b"\0" if self.price is None else b"\1" + money(self.price, "price")
+        level = b"\0" if self.level is None else b"\1" + positive(self.level, DOLLARS, "level")
+        return bytes([232]) + target + bytes([self.total is not None]) + quantity + price + level
 
 
 @dataclass(frozen=True)
@@ -345,7 +360,11 @@ def _side(side: tuple[Amount, Amount] | None) -> bytes:
 
 @dataclass(frozen=True)
 class Lease(Action):
-    """A dead man's switch: cancels all the account's orders if it sends nothing for `seconds`. None ends it."""
+    """A dead man's switch: cancels the signing key's orders if that key sends nothing for `seconds`. None ends it.
+
+    A stop or take-profit that closes a position stays. Before protocol version 7, an account has one switch, which
+    every key renews and which cancels the orders of all.
+    """
 
     seconds: Amount | None
 

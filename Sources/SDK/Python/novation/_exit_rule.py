@@ -7,40 +7,28 @@ already, so that it closes the position as soon as that opens. The Swift client 
 Prices are millionths of a dollar.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable
 
-from ._actions import Action, Place, Volatility
+from ._actions import Place, Volatility
 from ._marks import Listing, MarkedPrices, MarketMemory
 from ._names import canonical
 from ._price_rule import Objection, decimal_text
-from ._triggers import OneCancelsOther, OneTriggersOther, Stop, Trigger
+from ._triggers import Stop, Trigger
 from ._wire import DOLLARS, to_units
 
 # An order that cannot rest must get across the spread, so its limit lies at least this far beyond its level.
 _LIMIT_ROOM_MIN_PPM: int = 1_000
 
 
-def objection_to_exits(actions: Sequence[Action], memory: MarketMemory) -> Objection | None:
-    """For actions that have been encoded. A contract without a mark passes, since the network then takes no trigger."""
-    for trigger, entry in _triggers_in(actions):
+def objection_to_exits(triggers: Iterable[tuple[Trigger, Place | None]], memory: MarketMemory) -> Objection | None:
+    """Each comes with its bracket's entry. A contract without a mark passes, as the network then takes no trigger."""
+    for trigger, entry in triggers:
         listing = memory.listing(canonical(trigger.order.instrument))
         if listing is None or listing.prices is None or listing.index is None:
             continue
         if objection := _ExitRule(trigger, listing, listing.prices, listing.index).objection(entry):
             return objection
     return None
-
-
-def _triggers_in(actions: Sequence[Action]) -> Iterator[tuple[Trigger, Place | None]]:
-    """Each with the order whose fills it closes, if they form a bracket."""
-    for action in actions:
-        match action:
-            case Trigger():
-                yield action, None
-            case OneCancelsOther():
-                yield from _triggers_in((action.first, action.second))
-            case OneTriggersOther():
-                yield from ((trigger, action.order) for trigger in action.triggers)
 
 
 class _ExitRule:
@@ -86,7 +74,7 @@ class _ExitRule:
     def _unfillable_limit(self) -> Objection | None:
         order = self._trigger.order
         can_rest = order.time_in_force not in ("ioc", "fok")
-        # A take-profit that can rest waits in the book for its price, which is what its owner wants.
+        # A take-profit that is not immediate waits for its price, which is what its owner wants.
         if self._trigger.keeps_trying or (can_rest and not self._is_stop) or self._basis is None:
             return None
         if order.post_only:

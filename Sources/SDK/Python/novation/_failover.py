@@ -29,6 +29,8 @@ class Pool:
         self.timeout: float = timeout
         # The names of the custody sources, on the word of the nodes whose chain has been checked.
         self.sources: list[str] = []
+        # The highest that a node's status has shown, or 0 if none has.
+        self.protocol_version: int = 0
         self._known: KnownNodes | None = known
         self._nodes: list[Node] = list(nodes)
         self._checked: set[Node] = set()
@@ -40,6 +42,9 @@ class Pool:
 
     def demote(self, node: Node) -> None:
         self._nodes = [other for other in self._nodes if other is not node] + [node]
+
+    def note_version(self, protocol_version: int) -> None:
+        self.protocol_version = max(self.protocol_version, protocol_version)
 
     async def sleep(self, seconds: float) -> None:
         await self._nodes[0].sleep(seconds)
@@ -66,7 +71,7 @@ class Pool:
             message = f"{node.name} serves the chain {chain_id}, not {self.chain_id}"
             raise Failure(message, "wrongChain", is_temporary=False, is_unsent=True)
         if node not in self._checked:
-            await check_release(node, seconds)
+            self.note_version(await check_release(node, seconds))
         self._checked.add(node)
         # A network only adds sources, so a shorter list is from a node that is behind.
         self.sources = max(self.sources, sources, key=len)

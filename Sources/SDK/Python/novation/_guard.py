@@ -9,11 +9,11 @@ import time
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Protocol
 
-from ._actions import Action, Amend
+from ._actions import Action
 from ._errors import InvalidInput, NotSent, ReadError
 from ._exit_rule import objection_to_exits
 from ._key import Key
-from ._limits import limit_of_maker, limit_of_spread, orders_in, volatility_orders_in
+from ._limits import limit_of_maker, limit_of_spread, orders_in, priced_amendments_in, triggers_in, volatility_orders_in
 from ._marks import MarketMemory, Read
 from ._model import Document
 from ._names import Names
@@ -65,7 +65,7 @@ class PriceGuard:
         needs_fresh_marks = not sealed and any(isinstance(action, OneTriggersOther) for action in actions)
         try:
             await self._read_marks(read, actions, self._start - (0 if needs_fresh_marks else _MEMORY_SECONDS), sealed)
-            if not self._rule.doubts(actions) and not objection_to_exits(actions, self._memory):
+            if not self._rule.doubts(actions) and not self._objection_to_exits(actions):
                 return
             await self._read_marks(read, actions, self._start, sealed)
         except ReadError as error:
@@ -104,7 +104,10 @@ class PriceGuard:
         self._refuse(self._rule.objection_to(limit_of_maker(quote)) if has_marks else _UNREAD, ())
 
     def _objection(self, actions: Sequence[Action]) -> Objection | None:
-        return self._rule.objection(actions) or objection_to_exits(actions, self._memory)
+        return self._rule.objection(actions) or self._objection_to_exits(actions)
+
+    def _objection_to_exits(self, actions: Sequence[Action]) -> Objection | None:
+        return objection_to_exits([*triggers_in(actions), *self._rule.amended_triggers(actions)], self._memory)
 
     async def _read_marks(self, read: Read, actions: Sequence[Action], oldest: float, sealed: bool) -> None:
         """For a sealed request it reads all marks and the account, so that the reads say nothing about it (SEAL-2)."""
@@ -116,7 +119,7 @@ class PriceGuard:
             await memory.read_forwards(read, oldest)
             return
         # Another program may have amended an order, or reused its client ID. So it is remembered no longer than a mark.
-        amended = [memory.order(self._account, each) for each in actions if isinstance(each, Amend)]
+        amended = [memory.order(self._account, each) for each in priced_amendments_in(actions)]
         if any(order is None or order.seen_at < oldest for order in amended):
             await memory.read_orders(read, self._account, oldest)
         if volatility_orders_in(actions):

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, NamedTuple
 
 from ._account_actions import AcceptPositions, TransferPositions
-from ._actions import Action, MassQuote, Place, Volatility
+from ._actions import Action, Amend, MassQuote, Place, Volatility
 from ._address import account_bytes
 from ._key import Key
 from ._names import canonical
@@ -49,6 +49,23 @@ class Limit(NamedTuple):
 
 def volatility_orders_in(actions: Iterable[Action]) -> list[tuple[Place, Volatility]]:
     return [(each, each.price) for each in actions if isinstance(each, Place) and isinstance(each.price, Volatility)]
+
+
+def triggers_in(actions: Iterable[Action]) -> Iterator[tuple[Trigger, Place | None]]:
+    """Each with the order whose fills it closes, if they form a bracket."""
+    for action in actions:
+        match action:
+            case Trigger():
+                yield action, None
+            case OneCancelsOther():
+                yield from triggers_in((action.first, action.second))
+            case OneTriggersOther():
+                yield from ((trigger, action.order) for trigger in action.triggers)
+
+
+def priced_amendments_in(actions: Iterable[Action]) -> list[Amend]:
+    """An amendment of only a size has nothing to check."""
+    return [each for each in actions if isinstance(each, Amend) and (each.price, each.level) != (None, None)]
 
 
 def orders_in(actions: Iterable[Action]) -> Iterator[Place]:

@@ -10,13 +10,14 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, NamedTuple, Self
 
-from ._actions import Amend
+from ._actions import Amend, Place
 from ._errors import InvalidInput, ReadError
 from ._forwards import Forwards
 from ._limits import Limit
 from ._model import Document
 from ._process import cached_property
-from ._wire import DOLLARS, to_units
+from ._triggers import Stop, TakeProfit, Trigger
+from ._wire import CONTRACTS, DOLLARS, from_units, to_units
 
 # Reads a path with parameters, or raises `ReadError`.
 Read = Callable[[str, dict[str, str]], Awaitable[Document]]
@@ -140,7 +141,37 @@ class OpenOrder:
     side: str
     price: int
     is_reduce_only: bool
+    # For a stop or a take-profit: its terms, and the bracket's entry while that has not filled at all.
+    trigger: Trigger | None = None
+    entry: Place | None = None
     seen_at: float = field(default_factory=time.monotonic)
+
+
+def _waiting_order(row: Document, resting: list[Document]) -> OpenOrder | None:
+    """One of an account's `triggers`."""
+    order, level = _terms(row), units(row.get("level"))
+    if order is None or level is None:
+        return None
+    is_market = row.get("market") is True
+    stop = Stop(order, from_units(level, DOLLARS), source=row.get("source", "mark"), keeps_trying=is_market)
+    is_stop = stop._fires_on_fall() == (row.get("when") == "atOrBelow")
+    trigger = stop if is_stop else TakeProfit(order, stop.level, source=stop.source, keeps_trying=is_market)
+    parent = next((each for each in resting if each.get("id") == row.get("parent")), None)
+    entry = _terms(parent) if parent and not order.quantity else None
+    return OpenOrder(order.instrument, order.side, units(order.price) or 0, bool(order.reduce_only), trigger, entry)
+
+
+def _terms(row: Document) -> Place | None:
+    if (price := units(row.get("price"))) is None or row.get("side") not in ("buy", "sell"):
+        return None
+    return Place(
+        str(row.get("instrument")),
+        row["side"],
+        from_units(units(row.get("quantity"), CONTRACTS) or 0, CONTRACTS),
+        from_units(price, DOLLARS),
+        time_in_force=row.get("timeInForce", "gtc"),
+        reduce_only=bool(row.get("reduceOnly")),
+    )
 
 
 def is_combo(name: str) -> bool:
@@ -158,7 +189,7 @@ class MarketMemory:
         self._forwards: Forwards | None = None
         # By the name of a whole list, or by the account whose orders were read.
         self._read_at: dict[str, float] = {}
-        self._orders: dict[tuple[str, str, str], OpenOrder] = {}
+        self._orders: dict[tuple[str, str, str], OpenOrder | None] = {}
 
     def listing(self, name: str) -> Listing | None:
         return self._row(name)[0]
@@ -188,7 +219,7 @@ class MarketMemory:
         return self._orders.get((account, key, str(number)))
 
     def note_orders(self, account: str, document: Document | None, *, may_be_reduce_only: bool = False) -> None:
-        """Takes the `orders` of a receipt or of an account. A receipt has no flags, so the caller supplies one."""
+        """Takes the orders of a receipt or of an account. A receipt has no flags, so the caller supplies one."""
         if len(self._orders) > _ORDERS_MAX:
             self._orders, self._read_at = {}, {}
         for row in rows(document, "orders"):
@@ -197,10 +228,17 @@ class MarketMemory:
             side = row.get("side") or (earlier.side if earlier else None)
             if side and (price := units(row.get("price"))) is not None:
                 is_reduce_only = row.get("reduceOnly", earlier.is_reduce_only if earlier else may_be_reduce_only)
-                order = OpenOrder(str(row.get("instrument")), side, price, bool(is_reduce_only))
-                for key in ("id", "clientId"):
-                    if row.get(key) is not None:
-                        self._orders[account, key, str(row[key])] = order
+                self._note(account, row, OpenOrder(str(row.get("instrument")), side, price, bool(is_reduce_only)))
+            if row.get("state") == "waiting":
+                # A receipt does not give a trigger's new terms, so the next amendment reads them.
+                self._note(account, row, None)
+        for row in rows(document, "triggers"):
+            self._note(account, row, _waiting_order(row, rows(document, "orders")))
+
+    def _note(self, account: str, row: Document, order: OpenOrder | None) -> None:
+        for key in ("id", "clientId"):
+            if row.get(key) is not None:
+                self._orders[account, key, str(row[key])] = order
 
     async def read_orders(self, read: Read, account: str, oldest: float) -> None:
         if not self.is_recent(account, oldest):

@@ -5,14 +5,25 @@ what looks like depth may be the sender's own order. Times are monotonic ones.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
 from ._key import Key
-from ._limits import Limit, cash_limits_in, limit_of_order, limits_in, orders_in, volatility_orders_in
+from ._limits import (
+    Limit,
+    cash_limits_in,
+    limit_of_order,
+    limits_in,
+    orders_in,
+    priced_amendments_in,
+    triggers_in,
+    volatility_orders_in,
+)
 from ._marks import Listing, MarkedPrices, MarketMemory, is_combo
 from ._names import Names, canonical
 from ._payoff import PayoffRange
+from ._triggers import Trigger
 from ._wire import CONTRACTS, DOLLARS, from_units, to_units
 
 _DOLLAR: int = 10**DOLLARS
@@ -34,9 +45,18 @@ class PriceRule:
         """Those of the actions, with the amendments whose orders are known, and the volatility orders."""
         limits = [limit for action in actions for limit in limits_in(action)]
         limits += [limit for action in actions for limit in cash_limits_in(action, self._signer)]
+        limits += [limit for trigger, _ in self.amended_triggers(actions) for limit in limits_in(trigger)]
         amended = (self._limit_of_amendment(*each) for each in _amendments_in(actions))
         in_volatility = (self._limit_in_volatility(*each) for each in volatility_orders_in(actions))
         return limits + [limit for limit in (*amended, *in_volatility) if limit]
+
+    def amended_triggers(self, actions: Sequence[Action]) -> Iterator[tuple[Trigger, Place | None]]:
+        """The known triggers as the amendments would leave them, each with its bracket's entry."""
+        for amendment, placed in _amendments_in(actions):
+            if isinstance(placed, Trigger):
+                yield _amended(placed, amendment), next(entry for each, entry in triggers_in(actions) if each is placed)
+            elif placed is None and (known := self._memory.order(self._account, amendment)) and known.trigger:
+                yield _amended(known.trigger, amendment), known.entry
 
     def only_reduces(self, actions: Sequence[Action]) -> bool:
         if volatility_orders_in(actions) or self._amends_unknown_order(actions):
@@ -95,14 +115,14 @@ class PriceRule:
             objection = objection._replace(advice="check the price, close with a reduce-only market order")
         return coin_price or objection
 
-    def _limit_of_amendment(self, amendment: Amend, placed: Place | None) -> Limit | None:
-        if amendment.price is None:
+    def _limit_of_amendment(self, amendment: Amend, placed: Place | Trigger | None) -> Limit | None:
+        if amendment.price is None or isinstance(placed, Trigger):
             return None
         price = to_units(amendment.price, DOLLARS, "price")
         if placed:
             return limit_of_order(placed, price)
         order = self._memory.order(self._account, amendment)
-        if order is None or order.price == price:
+        if order is None or order.trigger or order.price == price:
             return None
         return Limit(
             {order.instrument: 1}, order.side, price, "resting", order.is_reduce_only, former_price=order.price
@@ -152,13 +172,28 @@ class PriceRule:
         return MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
 
 
-def _amendments_in(actions: Sequence[Action]) -> Iterator[tuple[Amend, Place | None]]:
+def _amendments_in(actions: Sequence[Action]) -> Iterator[tuple[Amend, Place | Trigger | None]]:
     """Each with its order, if this transaction has placed that before. No node knows such an order yet."""
-    placed: dict[int | None, Place] = {}
+    placed: dict[int | None, Place | Trigger] = {}
     for action in actions:
-        if isinstance(action, Amend):
-            yield action, placed.get(action.client_id)
-        placed.update((order.client_id, order) for order in orders_in([action]) if order.client_id is not None)
+        for amendment in priced_amendments_in([action]):
+            yield amendment, None if amendment.client_id is None else placed.get(amendment.client_id)
+        placed.update((order.client_id, order) for order in orders_in([action]))
+        placed.update((trigger.order.client_id, trigger) for trigger, _ in triggers_in([action]))
+
+
+def _amended(trigger: Trigger, amendment: Amend) -> Trigger:
+    """What the guards have to judge. A trigger without a limit still carries a price, which moves with its level."""
+    level = trigger.level if amendment.level is None else amendment.level
+    # An exit keeps trying whatever its time in force.
+    order = replace(trigger.order, time_in_force="gtc") if trigger.order.reduce_only else trigger.order
+    keeps_trying = trigger.keeps_trying and amendment.price is None
+    is_level_of_contract = trigger.source == "mark" or not canonical(order.instrument).endswith(("-C", "-P"))
+    if amendment.price is not None:
+        order = replace(order, price=amendment.price)
+    elif keeps_trying and is_level_of_contract:
+        order = replace(order, price=level)
+    return replace(trigger, order=order, level=level, keeps_trying=keeps_trying)
 
 
 def _is_far_at_index_level(limit: Limit, level: int, prices: MarkedPrices) -> bool:

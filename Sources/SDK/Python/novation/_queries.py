@@ -25,6 +25,7 @@ from ._wire import Amount, counted, hex32, sized
 T = TypeVar("T")
 
 _HASH_LOCKS_TABLE: int = 81
+_WITHDRAWALS_PER_PAGE: int = 1000
 
 
 class Queries(Session):
@@ -130,8 +131,15 @@ class Queries(Session):
         return await self._query("/v1/listing-rules", _each(models.ListingRule.read, "rules"), **options)
 
     @operation
-    async def liquidations(self, **options: Unpack[ReadOptions]) -> models.Liquidations:
-        return await self._query("/v1/liquidations", models.Liquidations.read, **options)
+    async def liquidations(
+        self, *, limit: int | None = None, cursor: str | None = None, **options: Unpack[ReadOptions]
+    ) -> models.Liquidations:
+        """Every account in liquidation, or one page of them if `limit` or `cursor` is given."""
+        path, read = "/v1/liquidations", models.Liquidations.read
+        if limit is not None or cursor is not None:
+            return await self._query(path, read, limit=limit, cursor=cursor, **options)
+        pages = await self._pages(path, read, lambda page: page.next, "cursor", **options)
+        return read(_joined([page.document for page in pages], "liquidations"))
 
     # Accounts
 
@@ -204,11 +212,30 @@ class Queries(Session):
         )
 
     @operation
-    async def withdrawals(self, *, from_: int | None = None, **options: Unpack[ReadOptions]) -> list[models.Withdrawal]:
-        """Up to 1,000 open withdrawals of all accounts, from a number on."""
+    async def waiting_deposits(
+        self,
+        account: str | None = None,
+        *,
+        cursor: str | None = None,
+        limit: int | None = None,
+        **options: Unpack[ReadOptions],
+    ) -> models.WaitingDeposits:
+        """A page of the deposits that are booked, but not credited yet. Continue with its `next` as the `cursor`."""
         return await self._query(
-            "/v1/withdrawals", _each(models.Withdrawal.read, "withdrawals"), from_=from_, **options
+            "/v1/waiting-deposits",
+            models.WaitingDeposits.read,
+            account=_optional_id(account),
+            cursor=cursor,
+            limit=limit,
+            **options,
         )
+
+    @operation
+    async def withdrawals(self, *, from_: int | None = None, **options: Unpack[ReadOptions]) -> list[models.Withdrawal]:
+        """The open withdrawals of all accounts, from a number on."""
+        read = _each(models.Withdrawal.read, "withdrawals")
+        pages = await self._pages("/v1/withdrawals", read, _next_withdrawal, "from_", from_=from_, **options)
+        return [row for page in pages for row in page]
 
     @operation
     async def withdrawal(self, number: int, **options: Unpack[ReadOptions]) -> models.Withdrawal:
@@ -219,7 +246,7 @@ class Queries(Session):
     @operation
     async def status(self) -> models.Status:
         status = await self._query("/v1/status", models.Status.read)
-        self._protocol_version = max(self._protocol_version, status.protocol_version)
+        self._pool.note_version(status.protocol_version)
         return status
 
     @operation
@@ -280,9 +307,9 @@ class Queries(Session):
     @operation
     async def link(self, link: str, *, account: str | None = None, **options: Unpack[ReadOptions]) -> models.Link:
         """A link with its unsettled packets and parcels, or only those of `account`."""
-        return await self._query(
-            f"/v1/links/{_segment(link)}", models.Link.read, account=_optional_id(account), **options
-        )
+        path, owner = f"/v1/links/{_segment(link)}", _optional_id(account)
+        pages = await self._pages(path, models.Link.read, lambda page: page.next, "cursor", account=owner, **options)
+        return models.Link.read(_joined([page.document for page in pages], "packets", "parcels"))
 
     @operation
     async def shards(self, *, owner: str | None = None, **options: Unpack[ReadOptions]) -> models.Shards:
@@ -322,6 +349,35 @@ class Queries(Session):
         if parameters.get("proof"):
             raise InvalidInput("only accounts and receipts can be verified; `get` fetches any other proof unchecked")
         return await self._read(path, parameters, read, body)
+
+    async def _pages(
+        self,
+        path: str,
+        read: Callable[[Document], T],
+        find_next: Callable[[T], str | int | None],
+        selector: str,
+        /,
+        **parameters: Any,
+    ) -> list[T]:
+        """Every page of a list. `find_next` gives the value of the parameter `selector` for the page after one."""
+        pages = [await self._query(path, read, **parameters)]
+        followed: set[str | int] = set()
+        while (cursor := find_next(pages[-1])) is not None:
+            if cursor in followed:
+                raise ReadError("the node repeats a page", "badResponse")
+            followed.add(cursor)
+            pages.append(await self._query(path, read, **{**parameters, selector: cursor}))
+        return pages
+
+
+def _joined(pages: list[Document], *lists: str) -> Document:
+    """The last page, with the rows of all pages in these lists."""
+    return pages[-1] | {name: [row for page in pages for row in page[name]] for name in lists}
+
+
+def _next_withdrawal(page: list[models.Withdrawal]) -> int | None:
+    """Only a full page can have one after it."""
+    return page[-1].withdrawal + 1 if len(page) >= _WITHDRAWALS_PER_PAGE else None
 
 
 def _one(read: Callable[[Document], T], key: str) -> Callable[[Document], T]:

@@ -24,8 +24,8 @@ SEALED_TAG: int = 214
 _H: bytes = bytes.fromhex("530391e7037067c57df76f5c56784039495fbecc279363e17c5c318328f66d68")
 _EIGHTH: bytes = invert((8).to_bytes(32, "little"))
 _PADDED_SIZES: tuple[int, ...] = (256, 1024, 4096)
-# place, cancel, amend, trigger, linked, placeInVolatility and amendToTotal
-_SEALABLE_TAGS: frozenset[int] = frozenset({0, 1, 2, 30, 31, 41, 231})
+# place, cancel, amend, trigger, linked, placeInVolatility, amendToTotal and amendNamed
+_SEALABLE_TAGS: frozenset[int] = frozenset({0, 1, 2, 30, 31, 41, 231, 232})
 
 
 def padded_body(actions: Sequence[bytes]) -> bytes:

@@ -60,10 +60,12 @@ class Session:
         self._pin: Pin = Pin(self._pool, known, group_key, proof)
         self._sender: Sender = Sender(self._pool, self._pin)
         self._is_connected: bool = False
-        # The highest that a status has shown, or 0 before the first.
-        self._protocol_version: int = 0
         self._market: MarketMemory = MarketMemory()
         self._signed_ids: SignedClientIDs = SignedClientIDs()
+
+    @property
+    def _protocol_version(self) -> int:
+        return self._pool.protocol_version
 
     @property
     def _verifier(self) -> Verifier | None:

@@ -9,11 +9,12 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from ._actions import Action, Amend, CreateCombo, MassQuote, Place, Side, encode_actions
+from ._actions import Action, CreateCombo, MassQuote, Place, Side, encode_actions
 from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
-from ._documents import Account, Document, Receipt
+from ._documents import Document, Receipt
+from ._earlier_versions import completed_for_network, suited_to_network
 from ._errors import InvalidInput, NotSent, ProofError, ReadError
 from ._exit_defaults import require_stated_exits, with_exit_defaults
 from ._guard import PriceGuard
@@ -28,7 +29,6 @@ from ._rfq import FirmQuote, read_quote, sign_quote
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._spread import Spread
 from ._transaction import Header, Transaction
-from ._triggers import MARKET_STOP_VERSION, with_fixed_limits
 from ._unfilled import report_unfilled
 from ._wire import Amount, duration
 from ._withdrawals import Withdrawals
@@ -88,9 +88,8 @@ class Trading:
         else:
             actions = await with_kept_protections(actions, self._client, self.account)
         actions = tuple(await with_exit_defaults(actions, self._client, self.account))
-        await self._look_for_market_stops(actions)
-        completed = await self._with_present_prices(actions, sealed=sealed)
-        encoded = encode_actions(self._with_known_stops(completed), self._client._names)
+        completed = await completed_for_network(actions, self._client, self.account, sealed=sealed)
+        encoded = encode_actions(completed, self._client._names)
         if self.strict:
             require_claimable_locks(actions)
         await self._withdrawals.prepare(actions)
@@ -140,23 +139,20 @@ class Trading:
     ) -> Transaction:
         """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash.
 
-        A market stop needs the network's protocol version. An `AsyncTrader` cannot ask for that here, so its client
-        must have read a `status` before. Nor can it read the account, so its triggers must state `reduce_only`,
-        and a `Protect` that omits something must follow an `Unprotect`.
+        An `AsyncTrader` cannot read here. It signs for the protocol version that its client last saw, its triggers
+        must state `reduce_only`, and a `Protect` that omits something must follow an `Unprotect`.
         """
         self._require_connection()
         is_blocking = isinstance(self, Blocking)
         if is_blocking:
             actions = tuple(run_blocking(with_exit_defaults(actions, self._client, self.account)))
             actions = run_blocking(with_kept_protections(actions, self._client, self.account))
-            run_blocking(self._look_for_market_stops(actions))
+            completed = run_blocking(completed_for_network(actions, self._client, self.account, sealed=False))
         else:
             require_stated_exits(actions, "AsyncTrader.sign cannot read the account")
             actions = with_stated_protections(actions, self._client._names, "AsyncTrader.sign cannot read the account")
-        if not self._client._protocol_version and self._with_known_stops(actions) != list(actions):
-            raise InvalidInput("a market stop needs the network's protocol version: call client.status() first")
-        completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
-        encoded = encode_actions(self._with_known_stops(completed), self._client._names)
+            completed = suited_to_network(actions, self._client)
+        encoded = encode_actions(completed, self._client._names)
         if self.strict:
             require_claimable_locks(actions)
         if is_blocking:
@@ -259,44 +255,6 @@ class Trading:
                 code = error.code if isinstance(error, ReadError) else "unproven"
                 raise NotSent(f"no order was sent, because its combo is not confirmed: {error}", code) from None
         return tuple(completed)
-
-    async def _with_present_prices(self, actions: Sequence[Action], *, sealed: bool) -> list[Action]:
-        """Completes amendments that change only a quantity. With a group key, the price is a proven one."""
-        completed = list(actions)
-        account: Account | None = None
-        for index, action in enumerate(actions):
-            if not isinstance(action, Amend) or action.price is not None:
-                continue
-            if action.quantity is None and action.total is None:
-                continue
-            if sealed:
-                raise InvalidInput("a sealed Amend needs a price: reading the present one would give the order away")
-            # Its other fields are checked before a node is asked.
-            encode_actions([replace(action, price=0)], self._client._names)
-            is_pinned = self._client._verifier is not None
-            if account is None:
-                account = await finished(self._client.account(self.account, proof=is_pinned))
-            for order in account.holdings.orders.values():
-                if order.id == action.order or (action.order is None and order.client_id == action.client_id):
-                    completed[index] = replace(action, price=order.price)
-                    break
-            else:
-                wanted = f"client ID {action.client_id}" if action.order is None else f"ID {action.order}"
-                raise InvalidInput(f"the account has no open order with {wanted}")
-        return completed
-
-    async def _look_for_market_stops(self, actions: Sequence[Action]) -> None:
-        """Reads the protocol version if the actions depend on it. A network that has market stops keeps them."""
-        if self._with_known_stops(actions) != list(actions):
-            try:
-                await finished(self._client.status())
-            except ReadError as error:
-                raise NotSent(str(error), error.code) from None
-
-    def _with_known_stops(self, actions: Sequence[Action]) -> list[Action]:
-        """The actions without market stops, unless the network is known to have them."""
-        has_market_stops = self._client._protocol_version >= MARKET_STOP_VERSION
-        return list(actions) if has_market_stops else [with_fixed_limits(action) for action in actions]
 
     def _require_connection(self) -> None:
         if not self._client._is_connected:

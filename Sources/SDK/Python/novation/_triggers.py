@@ -33,8 +33,9 @@ _Part = TypeVar("_Part", bound=Action)
 class Trigger(Action):
     """Places `order` when its mark, or its underlying's index, reaches `level`. Use `Stop` or `TakeProfit`.
 
-    With `keeps_trying` it is a market stop, which follows the mark until its position is closed. The order's price then
-    counts only if there is no position to close, or if the network's protocol version has no market stops.
+    With `keeps_trying` it has no limit: a stop follows the mark until its position is closed, and a take-profit trades
+    near its level. The order's price then counts only if there is no position to close, or if the network's protocol
+    version has no market stops. An option's take-profit on the index always keeps to that price.
 
     Unless the order states `reduce_only`, it is reduce-only if the account has a position for it to close, or an order
     that would open one. Otherwise it is an entry.
@@ -59,10 +60,11 @@ class Trigger(Action):
         reduce_only: bool | None = None,
         client_id: int | None = None,
     ) -> Self:
-        """A market stop, which keeps trying until its position is closed.
+        """A trigger without a limit of its own.
 
-        `slippage` sets a limit instead, that far from the level. If the price jumps beyond it, nothing trades and the
-        trigger is gone. Before protocol version 6 every trigger has such a limit, of 0.01 by default.
+        `slippage` sets a limit, that far from the level. If the price jumps beyond it, an exit waits for it to return.
+        An entry is then gone, as is every trigger before protocol version 7. Before version 6 every trigger has such a
+        limit, of 0.01 by default.
         """
         around = level
         if source == "index" and isinstance(contract, Instrument):
@@ -124,7 +126,7 @@ class OneCancelsOther(Action):
 class OneTriggersOther(Action):
     """TRIG-7: an order, and one or two triggers of its size on the other side, which close what it has filled.
 
-    They are reduce-only, unless their orders say `reduce_only=False`.
+    They are reduce-only. Only a network before protocol version 7 heeds `reduce_only=False` in their orders.
     """
 
     order: Place

@@ -70,10 +70,16 @@ extension NetworkTests {
       let unsigned = #expect(throws: NovationError.self) { try maker.sign([stop]) }
       let unsealed = await #expect(throws: NovationError.self) { try await maker.submitSealed([stop]) }
       #expect([unsigned, unsealed].allSatisfy { $0?.description.contains("what the trigger is for") == true })
+
+      let id = try #require(UInt64(waiting.first?["id"].text ?? ""))
+      try await maker.submit([.amend(order: id, level: price - 3_500), .cancelAll(in: future.name)])
+      let left = devnet.ask(["query", "account", "maker2"]).json
+      #expect(left["orders"].list.isEmpty && left["triggers"][0]["level"].text == "\(future.mark - 5_500).000000")
+      #expect(try await maker.submit([.cancelAll(in: future.name, includingTriggers: true)]).orders.map(\.id) == [id])
       try await maker.submit([.cancelAll()])
     }
 
-    @Test func closingAPositionNamesItsStop() async throws {
+    @Test func closingAPositionNamesAStopThatOutlastsIt() async throws {
       let (maker, bob) = try await (trader("maker1"), trader("bob"))
       let mark = try #require(FixedDecimal(String(future.mark)))
       try await maker.submit([.quote([Quote(future.name, bid: (mark - 100, 1), ask: (mark + 100, 1))])])
@@ -81,7 +87,7 @@ extension NetworkTests {
       let level = String(future.mark - 5_000)
       let stop = devnet.place(
         "sell", future.name, "0.1", at: String(future.mark - 6_000), by: "bob", node: 0,
-        ["--stop", level, "--reduce-only"])
+        ["--stop", level, "--no-reduce-only"])
       let id = try #require(UInt64(stop.json["orders"][0]["id"].text), stop.summary)
       let closed = try await bob.submit([.place(.sell, "0.1", of: future.name, at: mark - 100)], withProof: true)
       #expect(closed.stopWarnings.map(\.kind) == [.remains] && closed.stopWarnings.first?.orders == [id])

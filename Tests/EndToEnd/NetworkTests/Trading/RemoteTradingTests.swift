@@ -188,8 +188,9 @@ extension NetworkTests {
       let amend = ["order", "amend", id, "--quantity", "0.005"] + key
       let (low, mark) = (future.low, future.mark)
       let forged = try deceived(amend, on: "/v1/accounts") { $0.body.replacing("\"\(low).0", with: "\"\(mark).0") }
-      #expect(forged.result.error.contains("not proven") && !forged.wasSent, forged.result.summary)
-      expect(run(amend), 0, "final")
+      // AMEND-2: the amendment names no price, so the order keeps its own.
+      expect(forged.result, 0, "final")
+      #expect(forged.result.json["orders"][0]["price"].text == "\(low).000000", forged.result.summary)
 
       let delegate = ["key", "delegate", devnet.account("maker2"), "--scope", "cancel", "--blocks", "500"] + key
       let stretched = try deceived(delegate, on: "/v1/status") {

@@ -97,8 +97,8 @@ extension NetworkTests {
 
       let terms = ["/v1/genesis", "/v1/certificates/latest"]
       let marks = ["/v1/accounts/" + devnet.account("alice"), "/v1/instruments", "/v1/combos", "/v1/oracle"]
-      let common = terms + marks + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
-      let lists = terms + ["/v1/instruments", "/v1/combos"]
+      let common = marks + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
+      let lists = ["/v1/instruments", "/v1/combos"]
       let cases: [(arguments: [String], before: [String], fills: Bool)] = [
         (order("buy", future.name, "--price", String(future.mark)), [], true),
         (order("buy", future.name, "--market"), lists, true),
@@ -111,7 +111,9 @@ extension NetworkTests {
         ),
         (resting + ["--client-id", "77"], [], false),
         (["order", "amend", "--client-id", "77", "--quantity", "0.002", "--price", future.low], [], false),
+        (["order", "amend", "--client-id", "77", "--quantity", "0.001"], [], false),
         (["order", "cancel", "--client-id", "77"], [], false),
+        (["cancel", "--instrument", future.name], [], false),
         (["cancel", "--instrument", future.name, "--all"], [], false),
       ]
       var sizes: Set<Int> = []
@@ -121,7 +123,7 @@ extension NetworkTests {
         expectOpened(result)
         #expect(result.json["fills"].list.isEmpty != fills, result.summary)
         let requests = proxy.takeRequests()
-        var expected = before + common
+        var expected = terms + before + common
         // After its first answer, the command asks for the node's release.
         expected.insert("/v1/status", at: 1)
         #expect(requests.map(\.path) == expected, "\(arguments)")

@@ -170,7 +170,7 @@ import Wire
         {"type":"place","instrument":"BTC-27MAR26","side":"buy","quantity":"1","price":"2","timeInForce":"gth",
          "untilHeight":12345},
         {"type":"cancel","order":"17"}, {"type":"cancel","all":true}, {"type":"cancel","instrument":"BTC-27MAR26"},
-        {"type":"cancel","underlying":"BTC"}, {"type":"cancel","clientId":3}, {"type":"cancel","label":7},
+        {"type":"cancel","underlying":"BTC","all":true}, {"type":"cancel","clientId":3}, {"type":"cancel","label":7},
         {"type":"amend","clientId":3,"quantity":"1","price":"2"},
         {"type":"protect","underlying":"BTC","window":"5s","quantity":"10","delta":"2","vega":"500","trades":9},
         {"type":"transfer","to":"\(to)","amount":"0.000001"},
@@ -189,7 +189,7 @@ import Wire
           PlaceOrder(
             instrument: try terms.instrument("BTC-27MAR26"), side: .buy, quantity: 1_000, price: 2_000_000,
             timeInForce: .gth, goodTill: 12_345)),
-        .cancel(.order(17)), .cancel(.all), .cancel(.instrument(try terms.instrument("BTC-27MAR26"))),
+        .cancel(.order(17)), .cancel(.all), .cancel(.resting(.instrument(try terms.instrument("BTC-27MAR26")))),
         .cancel(.underlying(0)), .cancel(.client(3)), .cancel(.label(7)),
         .amend(AmendOrder(order: .client(3), quantity: 1_000, price: 2_000_000)),
         .protect(
@@ -198,6 +198,23 @@ import Wire
         .transfer(to: try #require(AccountID(hex: to)), amount: 1),
         .withdraw(amount: 5_000_000, destination: Array("x".utf8)),
       ])
+  }
+
+  @Test func `AMEND-2: an amendment has only what it names, which an earlier network cannot take`() throws {
+    let sized = try actions(#"{"actions":[{"type":"amend","order":1,"quantity":"1"}]}"#)
+    let moved = try actions(#"{"actions":[{"type":"amend","order":1,"price":"2","level":"3"}]}"#)
+    #expect(sized.actions == [.amend(AmendOrder(order: .order(1), quantity: 1_000, price: nil))])
+    for document in [sized, moved] {
+      #expect(try document.suited(to: ProtocolRules(version: 7)).actions == document.actions)
+      #expect(throws: CommandFailure.self) { try document.suited(to: ProtocolRules(version: 6)) }
+    }
+    #expect(try refusal(#"{"type":"amend","order":1}"#)?.contains("expected one of") == true)
+  }
+
+  @Test func anEarlierNetworkGetsTheMassCancelThatItHas() throws {
+    let document = try actions(#"{"actions":[{"type":"cancel","side":"buy"}]}"#)
+    #expect(try document.suited(to: ProtocolRules(version: 7)).actions == [.cancel(.resting(.side(.buy)))])
+    #expect(try document.suited(to: ProtocolRules(version: 6)).actions == [.cancel(.side(.buy))])
   }
 
   @Test func moneyElsewhereAndListingRulesAreRead() throws {

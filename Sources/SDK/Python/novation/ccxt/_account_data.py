@@ -209,7 +209,7 @@ class AccountData(Shared):
             except ReadError as error:
                 if error.code != "notFound":
                     raise
-                # A market stop that has fired is open, but in no book.
+                # A stop that has fired is open, but in no book.
                 if order.origin in ("trigger", "sealed"):
                     live = (await self._live_orders(order.instrument)).get(order.id)
         return self._structures.order(order, live)

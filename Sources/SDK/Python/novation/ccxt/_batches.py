@@ -17,7 +17,7 @@ from ._arguments import flag, listed, order_reference
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
 from ._order_request import OrderRequest
-from ._orders import Orders, Overtaken, submit, unknown_if_unreadable
+from ._orders import EDIT_PARAMETERS, Orders, Overtaken, submit, unknown_if_unreadable
 from ._parameters import order_params
 from ._symbols import order_instrument_of
 
@@ -44,7 +44,7 @@ class Batches(Orders):
     async def edit_orders(self, orders: list[Structure], params: Params = None) -> list[Structure]:
         """Each dict has the arguments of `edit_order`, and `params` applies to all of them."""
         rows = _arguments_of(orders, params, ("id", *_ORDER_KEYS))
-        given = [order_params(row["params"], self.options, "clientOrderId", "allowFarPrice") for row in rows]
+        given = [order_params(row["params"], self.options, *EDIT_PARAMETERS) for row in rows]
         network = self._connection.network
         prepared = [
             await self._amendment(row["id"], row["symbol"], row["type"], row["side"], row["amount"], row["price"], own)

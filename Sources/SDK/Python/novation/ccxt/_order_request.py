@@ -14,10 +14,10 @@ from ._client_ids import ClientIds
 from ._exits import EXIT_NAMES, Exit
 from ._library import ccxt
 
-_LEVELS: tuple[str, ...] = ("triggerPrice", "stopPrice", "stopLossPrice", "takeProfitPrice")
+LEVELS: tuple[str, ...] = ("triggerPrice", "stopPrice", "stopLossPrice", "takeProfitPrice")
 _TRIGGER_OPTIONS: tuple[str, ...] = ("triggerDirection", "triggerPriceType")
 _OPTIONS: tuple[str, ...] = ("clientOrderId", "postOnly", "reduceOnly", "timeInForce", "slippage", "allowFarPrice")
-ORDER_PARAMETERS: tuple[str, ...] = (*_OPTIONS, *_LEVELS, *_TRIGGER_OPTIONS, *EXIT_NAMES)
+ORDER_PARAMETERS: tuple[str, ...] = (*_OPTIONS, *LEVELS, *_TRIGGER_OPTIONS, *EXIT_NAMES)
 
 NewOrder = Place | Trigger | OneTriggersOther
 
@@ -114,7 +114,7 @@ class OrderRequest:
         return Stop if stop_ascends == (direction == "ascending") else TakeProfit
 
     def _read_level_name(self) -> str | None:
-        names = [name for name in _LEVELS if name in self._params]
+        names = [name for name in LEVELS if name in self._params]
         # `stopPrice` is the older name of `triggerPrice`, and some programs give both.
         if names == ["triggerPrice", "stopPrice"] and self._params["triggerPrice"] == self._params["stopPrice"]:
             names.pop()

@@ -13,6 +13,7 @@ from typing import Any, cast
 from .._actions import Action, Amend, Cancel, Lease
 from .._calls import finished, operation
 from .._documents import Document, OrderResult, Receipt
+from .._earlier_versions import lacks_named_terms, read_version
 from .._errors import InvalidInput, NotSent, NovationError, ReadError, malformed_as
 from .._exit_defaults import with_exit_defaults
 from .._instrument import Instrument
@@ -21,15 +22,16 @@ from .._outcomes import Rejected
 from .._trader import Trading
 from ..models import AccountOrder, OpenOrder, WaitingTrigger
 from ._account_data import OPEN_STATES, AccountData
-from ._arguments import flag, one_of, positive, rounded_amount, rounded_price
+from ._arguments import flag, in_millionths, one_of, positive, rounded_amount, rounded_price
 from ._description import BATCH_ORDERS_MAX
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
-from ._order_request import ORDER_PARAMETERS, NewOrder, OrderRequest
+from ._order_request import LEVELS, ORDER_PARAMETERS, NewOrder, OrderRequest
 from ._parameters import order_params
 from ._symbols import order_instrument_of, symbol_of
 from ._unsettled import LIFETIME_SECONDS
 
+EDIT_PARAMETERS: tuple[str, ...] = ("clientOrderId", "allowFarPrice", "trigger", "stop", *LEVELS)
 _TOTALS_SINCE_VERSION: int = 6
 
 
@@ -92,12 +94,14 @@ class Orders(AccountData):
         price: float | Decimal | str | None = None,
         params: Params = None,
     ) -> Structure:
-        """Amends a resting order, which keeps its ID. `amount` includes what has been filled, and None keeps a value.
+        """Amends an order, which keeps its ID. `amount` includes what has been filled, and None keeps a value.
+
+        From protocol version 7 it can be a stop or a take-profit, whose level is the parameter `triggerPrice`.
 
         A fill during this call counts towards `amount`, and the order ends if that fill reaches it. A network before
         protocol version 6 takes only the new remainder, so there such a fill comes on top.
         """
-        given = order_params(params, self.options, "clientOrderId", "allowFarPrice")
+        given = order_params(params, self.options, *EDIT_PARAMETERS)
         network = self._connection.network
         amendment = await self._amendment(id, symbol, type, side, amount, price, given)
         if isinstance(amendment, Overtaken):
@@ -129,7 +133,8 @@ class Orders(AccountData):
     async def cancel_all_orders(self, symbol: str | None = None, params: Params = None) -> list[Structure]:
         """Cancels the resting orders, and leaves stops and take-profits. With the parameter `trigger`, the reverse.
 
-        The network's mass cancels take both kinds, so this reads the account and cancels by ID.
+        The network itself selects the resting orders of a symbol. For all else, this reads the account and cancels by
+        ID, which also suits a key that may trade only some underlyings.
         """
         given = order_params(params, self.options, "trigger", "stop")
         if "type" in given and symbol is None:
@@ -139,28 +144,33 @@ class Orders(AccountData):
         name = None if symbol is None else order_instrument_of(symbol)
         if symbol is not None and not is_combo(symbol):
             await self._listed_or_expired(symbol)
+        if name is not None and not wants_triggers:
+            await read_version(self._client)
+            if not lacks_named_terms(self._client):
+                return await self._cancel_if_open(trader, [Cancel(instrument=name)])
         details = (await self._account()).details
         orders: Sequence[OpenOrder | WaitingTrigger] = details.triggers if wants_triggers else details.orders
         numbers = sorted(order.id for order in orders if name in (None, order.instrument))
+        cancels = [Cancel(order=number) for number in numbers]
         cancelled: list[Structure] = []
-        for start in range(0, len(numbers), BATCH_ORDERS_MAX):
-            cancelled += await self._cancel_if_open(trader, numbers[start : start + BATCH_ORDERS_MAX])
+        for start in range(0, len(cancels), BATCH_ORDERS_MAX):
+            cancelled += await self._cancel_if_open(trader, cancels[start : start + BATCH_ORDERS_MAX])
         return cancelled
 
     @operation
     async def cancel_all_orders_after(self, timeout: int, params: Params = None) -> Structure:
-        """A dead man's switch: cancels all orders once the account has sent nothing for `timeout` ms. 0 ends it."""
+        """A dead man's switch: cancels this key's orders once it has sent nothing for `timeout` ms. 0 ends it."""
         if "type" in order_params(params, self.options):
             raise ccxt.BadRequest("novation cancelAllOrdersAfter() covers the orders of every type: give no type")
         seconds = None if timeout == 0 else positive(timeout, "timeout") / 1000
         return (await submit(self._connection.trader, Lease(seconds))).document
 
-    async def _cancel_if_open(self, trader: Trading, numbers: Sequence[int]) -> list[Structure]:
-        """An order that has ended since it was read is left out of the answer."""
+    async def _cancel_if_open(self, trader: Trading, cancels: Sequence[Cancel]) -> list[Structure]:
+        """An order that has ended since it was read is left out of the answer. An expired contract has none."""
         try:
-            receipt = await submit(trader, *(Cancel(order=number) for number in numbers), best_effort=True)
+            receipt = await submit(trader, *cancels, best_effort=True)
         except Rejected as rejection:
-            if rejection.code != "unknownOrder":
+            if rejection.code not in ("unknownOrder", "unknownInstrument"):
                 raise
             return []
         rows = zip(receipt.orders, receipt.document["orders"], strict=True)
@@ -268,29 +278,49 @@ class Orders(AccountData):
         price: object,
         given: Mapping[str, Any],
     ) -> Amend | Overtaken:
-        if amount is None and price is None:
-            raise ccxt.ArgumentsRequired("novation editOrder() needs an amount or a price")
+        level = _level_in(given)
+        if amount is None and price is None and level is None:
+            raise ccxt.ArgumentsRequired("novation editOrder() needs an amount, a price or a triggerPrice")
         reference = await self._one_order(id, given)
+        await read_version(self._client)
         try:
             order = await self._find_order(*reference, symbol)
-            _check_amendable(order, kind, side)
-            return await self._amendment_of(order, amount, price)
+            trigger = await self._trigger_of(order)
+            _check_amendable(order, trigger, kind, side, level)
+            # Programs pass the present price with any market order, and do not mean it as a limit.
+            is_market = str(kind).lower() == "market"
+            return await self._amendment_of(order, trigger, amount, None if is_market else price, level)
         except ccxt.OrderNotFound as error:
             return Overtaken(*reference, "unknownOrder", error)
 
-    async def _amendment_of(self, order: AccountOrder, amount: object, price: object) -> Amend | Overtaken:
+    async def _trigger_of(self, order: AccountOrder) -> WaitingTrigger | None:
+        """None for a resting order, and on a network that cannot amend a trigger. One that has fired counts as open."""
+        may_be_trigger = order.state == "waiting" or (order.state == "open" and order.origin in ("trigger", "sealed"))
+        if not may_be_trigger or lacks_named_terms(self._client):
+            return None
+        if (live := (await self._live_orders(order.instrument)).get(order.id)) is None:
+            raise ccxt.OrderNotFound(f"novation order {order.id} has just ended")
+        return live if isinstance(live, WaitingTrigger) else None
+
+    async def _amendment_of(
+        self, order: AccountOrder, trigger: WaitingTrigger | None, amount: object, price: object, level: Decimal | None
+    ) -> Amend | Overtaken:
         unified = (await self._market(order.instrument))["symbol"]
         total = order.quantity if amount is None else rounded_amount(self, unified, amount)
-        if total <= order.filled:
+        if amount is not None and total <= order.filled:
             message = f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
             return Overtaken(order.id, order.client_id, "badQuantity", ccxt.InvalidOrder(message))
-        amendment = Amend(order=order.id, price=order.price if price is None else rounded_price(self, unified, price))
-        return amendment if total == order.quantity else await self._resized(amendment, order, total)
+        kept_price = order.price if lacks_named_terms(self._client) else None
+        limit = kept_price if price is None else rounded_price(self, unified, price)
+        amendment = Amend(order=order.id, price=limit, level=level)
+        if total == order.quantity and (limit is not None or level is not None):
+            return amendment
+        return replace(amendment, total=total) if trigger else await self._resized(amendment, order, total)
 
     async def _resized(self, amendment: Amend, order: AccountOrder, total: Decimal) -> Amend:
         """Adds the new total to an amendment, in the best form that the network takes."""
         with as_ccxt_errors(missing=ccxt.OrderNotFound):
-            if (await finished(self._client.parameters())).protocol_version < _TOTALS_SINCE_VERSION:
+            if 0 < self._client._protocol_version < _TOTALS_SINCE_VERSION:
                 return replace(amendment, quantity=total - order.filled)
             resting = await finished(self._client.open_order(order.id))
         # The network does not count what a quote filled before it was requoted, nor what an order filled before it was
@@ -387,12 +417,24 @@ def _naming(error: Exception, requests: Sequence[OrderRequest]) -> Exception:
     return error
 
 
-def _check_amendable(order: AccountOrder, kind: str | None, side: str | None) -> None:
-    if order.state == "waiting":
+def _level_in(given: Mapping[str, Any]) -> Decimal | None:
+    """The new level of a trigger, under any of ccxt's names for it."""
+    levels = {in_millionths(given[name], name) for name in LEVELS if name in given}
+    if len(levels) > 1:
+        raise ccxt.InvalidOrder("novation editOrder() changes one trigger, so it takes one triggerPrice")
+    return next(iter(levels), None)
+
+
+def _check_amendable(
+    order: AccountOrder, trigger: WaitingTrigger | None, kind: str | None, side: str | None, level: Decimal | None
+) -> None:
+    if order.state == "waiting" and trigger is None:
         raise ccxt.InvalidOrder(f"novation order {order.id} waits for its trigger: cancel it, and place another")
-    if order.state != "open":
+    if order.state not in OPEN_STATES:
         raise ccxt.OrderNotFound(f"novation order {order.id} is not open, but {order.state}")
+    if level is not None and trigger is None:
+        raise ccxt.InvalidOrder(f"novation order {order.id} has no trigger to move; edit each exit by its own ID")
     if kind is not None:
-        one_of(kind, "the type of an amended order", "limit")
+        one_of(kind, "the type of an amended order", "limit", *(["market"] if trigger and trigger.market else []))
     if side is not None and order.side is not None:
         one_of(side, f"the side of order {order.id}", order.side)
