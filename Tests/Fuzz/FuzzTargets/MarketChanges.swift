@@ -53,6 +53,7 @@ extension FuzzTarget {
       (kinds + [
         .settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3), .measure(raised),
         .validatorChange(changeOutcomes[1]),
+        .depositWaiting(account: correction.booked.account, amount: 2, reference: correction.reference, due: 3),
       ]).map {
         Event(sequence: 1, kind: $0)
       }

@@ -5,9 +5,9 @@ import Ledger
 import Primitives
 
 extension Custody {
-  /// The sources, the waiting attestations and the counts of withdrawals agree with the rest of the state (INV-25).
+  /// The sources, the waiting attestations and deposits, and the counts of withdrawals agree with the rest of the state (INV-25).
   func checkCustody(in market: MarketState) -> [Violation] {
-    checkSources(in: market) + checkAttestations() + checkOutflows(in: market)
+    checkSources(in: market) + checkAttestations() + checkWaitingDeposits() + checkOutflows(in: market)
   }
 
   /// No source has received or paid more than the house has booked, and each one's lowest open number is really open.
@@ -36,6 +36,18 @@ extension Custody {
       }
     }
     return found
+  }
+
+  /// Each waiting deposit stands booked as it waits, and its reference takes no other credit meanwhile (CUSTODY-13).
+  private func checkWaitingDeposits() -> [Violation] {
+    tables.delays.waiting().compactMap { reference, waiting in
+      let booked = tables.deposits[DepositKey(reference)]
+      let another = Deposit(account: waiting.account, amount: 0, reference: reference)
+      let isSound =
+        waiting.amount > 0 && booked?.account == waiting.account && booked?.amount == waiting.amount
+        && !tables.reversals.permits(another)
+      return isSound ? nil : Violation(invariant: 25, detail: "deposit \(reference) waits, but is not booked so")
+    }
   }
 
   private func isOpen(_ key: AttestationKey) -> Bool {

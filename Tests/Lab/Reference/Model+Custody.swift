@@ -263,6 +263,7 @@ extension Model {
     if words != state.words { return "words: engine \(words), model \(state.words)" }
     let instant = engine.custody.tables.instantOutflow[SingletonKey()].map { (Int128($0.amount), $0.time) } ?? (0, 0)
     if instant != state.instantOutflow { return "instant outflow: engine \(instant), model \(state.instantOutflow)" }
+    if let difference = waitingDepositDifference(engine) { return difference }
     var rules: [UInt8: RuleInForce] = [:]
     engine.trading.tables.listingRules.forEach { key, _, record in
       rules[key.underlying] = RuleInForce(rule: record.rule, hour: record.hour)

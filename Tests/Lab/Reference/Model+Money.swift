@@ -9,20 +9,25 @@ extension Model {
   func hasRoom(_ account: AccountID) -> Bool { state.cash(account).magnitude <= 1_000_000_000_000_000_000 }
 
   mutating func deposit(_ deposit: Deposit) throws(Rejection) {
+    if let pending = state.waitingDeposits[deposit.reference] { return try takeBack(pending, by: deposit) }
     guard state.deposits[deposit.reference] == nil || isCorrection(deposit) else {
       throw Rejection(.duplicateReference)
     }
     if deposit.amount < 0, isCorrection(deposit) { return try reverse(deposit) }
-    try receive(deposit.amount, deposit.account, deposit.reference)
+    try creditOrDelay(deposit)
     state.deposits[deposit.reference] = DepositDone(
       account: deposit.account, amount: deposit.amount, height: state.height)
   }
 
-  mutating func receive(_ amount: Amount, _ account: AccountID, _ reference: Digest) throws(Rejection) {
+  func requireCreditable(_ amount: Amount, _ account: AccountID) throws(Rejection) {
     let limit: Int128 = 1_000_000_000_000_000_000
     guard amount > 0, amount <= limit, !isReserved(account), state.deposited + Int128(amount) <= limit,
       hasRoom(account)
     else { throw Rejection(.badAmount) }
+  }
+
+  mutating func receive(_ amount: Amount, _ account: AccountID, _ reference: Digest) throws(Rejection) {
+    try requireCreditable(amount, account)
     if state.accounts[account] == nil {
       guard state.accounts.count < 4_000_000 else { throw Rejection(.limitReached) }
       state.open(account)

@@ -26,6 +26,7 @@ extension Model {
     for (id, auction) in state.auctions { state.auctions[id]?.until = later(auction.until) }
     state.cooldowns = state.cooldowns.mapValues(later)
     if state.instantOutflow != (0, 0) { state.instantOutflow.time += outage }
+    prolongDeposits(by: outage)
     guard let custody = inForce.custody, outage > 10 * Self.second else { return }
     for (number, pending) in state.withdrawals {
       guard let request = state.requests[number], request.authorised == nil else { continue }

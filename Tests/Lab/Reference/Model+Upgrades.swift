@@ -24,7 +24,11 @@ extension Model {
   /// A rule that is newer than `oldestVersion` asks its flag here.
   package var protocolRules: ProtocolRules { ProtocolRules(version: state.version) }
 
-  package func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }
+  package func parameter(_ parameter: Parameter) -> Int64 {
+    if let value = state.parameters[parameter] { return value }
+    let isUnlimited = parameter == .instantDepositDollars && genesis.network == "test"
+    return isUnlimited ? 1_000_000_000_000 : parameter.terms.initial
+  }
 
   var voters: [PublicKey] { genesis.validators.map { state.operatorKeys[$0] ?? $0 } }
 

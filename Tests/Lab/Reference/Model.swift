@@ -122,6 +122,7 @@ public struct Model: Sendable {
     let hasNewMargins = amendMarket()
     watchOutages(leader: block.leader)
     correctDeposits()
+    creditWaitingDeposits()
     authoriseWithdrawals()
     endTimedOrders()
     endLeases()

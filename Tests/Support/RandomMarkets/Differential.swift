@@ -246,6 +246,8 @@ public struct Differential {
         report.marketChanges["\("\(event.change)".prefix { $0 != "(" }) \(event.state)", default: 0] += 1
       case .measure(let event): report.marketChanges["measure \(event.state)", default: 0] += 1
       case .transfer(SystemAccount.fees.id, _, ..<0): report.marketChanges["debt collected", default: 0] += 1
+      case .depositWaiting(_, let amount, _, _):
+        report.marketChanges[amount > 0 ? "deposit waits" : "deposit stopped", default: 0] += 1
       case .trade: report.trades += 1
       case .comboTrade: report.comboTrades += 1
       case .negotiatedTrade: report.negotiatedTrades += 1

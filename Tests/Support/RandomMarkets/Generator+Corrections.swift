@@ -1,4 +1,5 @@
 // Deposits that are booked far too high, traders who spend them, and quorums that correct them (CORRECT-1 to CORRECT-4).
+// Now and then the custodian's allowance is so low that some of them wait (CUSTODY-13).
 
 import Clearing
 import Governance
@@ -12,6 +13,13 @@ extension Generator {
       let (giver, taker) = (pick(cast.traders), AccountID(pick(cast.traders)))
       let amount = model.state.cash(AccountID(giver)) / 4 * between(1, 4)
       wishes.append(Wish(signer: giver, actions: [.transfer(to: taker, amount: amount)], mode: .bestEffort))
+    }
+    if model.protocolRules.delaysLargeDeposits, !model.inForce.hasSources {
+      if chance(100) { wishes += reversalOfWaitingDeposit(on: model) }
+      if chance(50) {
+        let allowance = ParameterValue(.instantDepositDollars, pick([0, between(1, 20_000_000), 1_000_000_000_000]))
+        return wishes + votes(for: .parameter(allowance), on: model)
+      }
     }
     let bookings = model.state.deposits.sorted { $0.key < $1.key }
     guard chance(400), !bookings.isEmpty else { return wishes }
@@ -40,6 +48,16 @@ extension Generator {
     }
     let word = Attestation.deposit(source: 0, number: model.lowestOpen(0), account: account, amount: amount)
     return cast.validators.map { Wish(signer: $0, actions: [.attest(word)], mode: .bestEffort) }
+  }
+
+  /// The custodian takes one back, and books its reference again for somebody else.
+  private mutating func reversalOfWaitingDeposit(on model: Model) -> [Wish] {
+    let waiting = model.state.waitingDeposits.sorted { $0.key < $1.key }
+    guard !waiting.isEmpty else { return [] }
+    let (reference, pending) = pick(waiting)
+    let reversal = Deposit(account: pending.account, amount: perhaps(-pending.amount), reference: reference)
+    let another = Deposit(account: AccountID(pick(cast.traders)), amount: pending.amount, reference: reference)
+    return [Wish(signer: model.inForce.custodian, actions: [.deposit(reversal), .deposit(another)], mode: .bestEffort)]
   }
 
   private mutating func replacement(for booked: BookingCorrection.Entry) -> BookingCorrection.Entry {

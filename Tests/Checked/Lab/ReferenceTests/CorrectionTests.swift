@@ -24,6 +24,10 @@ import Testing
     #expect(CorrectionScenario.spentDeposit.violation() == nil)
   }
 
+  @Test func `CUSTODY-13: a thief with the custodian's key moves no more than the allowance`() {
+    #expect(StolenCustodianKey.violation() == nil)
+  }
+
   @Test func `KEY-2: a revocation cancels what the key placed, amended, quoted or armed`() {
     #expect(CorrectionScenario.revocation.violation() == nil)
   }

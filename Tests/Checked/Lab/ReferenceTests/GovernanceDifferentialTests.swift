@@ -22,9 +22,10 @@ import Testing
     for outcome in reached { #expect(report.marketChanges[outcome] ?? 0 > 0, "\(outcome)") }
   }
 
-  @Test func `CORRECT-1 to CORRECT-4: both correct the same deposits, and restrict the same debtors`() {
+  @Test
+  func `CORRECT-1 to CORRECT-4, CUSTODY-13: both delay and correct the same deposits, and restrict the same debtors`() {
     var report = Differential.Report()
-    let outcomes = ["correction inForce", "correction refused", "debt collected"]
+    let outcomes = ["correction inForce", "correction refused", "debt collected", "deposit waits", "deposit stopped"]
     // The run goes on for a while if an outcome is missing.
     for seed in stride(from: 1 as UInt64, to: 100, by: 2)
     where seed <= TestVolume.choose(quick: 9, full: 99) || outcomes.contains(where: { report.marketChanges[$0] == nil })

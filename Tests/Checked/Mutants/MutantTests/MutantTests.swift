@@ -180,6 +180,7 @@ extension Mutant {
     case .confidenceAfterRounding: .script(doubtFromRounding)
     case .doubtedSurfaceCarried: .script(carriedJump)
     case .basisUnbounded: .script(forwardJumpsAlone)
+    case .stepForgetsTrades: .script(gainOfTradeLeavesStep)
     case .carriedSurfaceNeverOverdue: .script(riskOnOverdueSurface)
     case .periodsRunInOutage: .script(noticeInOutage)
     case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)
@@ -303,6 +304,7 @@ extension Mutant {
     case .delayedWithdrawalPaid: .script { CorrectionScenario.lateLimits.violation() }
     case .signedAccountReversed: .script { CorrectionScenario.claimedAccounts.violation() }
     case .correctionRepeatable, .correctionTakesMargin: .script { spendingOfMistypedDeposit() }
+    case .largeDepositCreditedAtOnce: .script { StolenCustodianKey.violation() }
     case .revokedKeyKeepsStops: .script { CorrectionScenario.revocation.violation() }
     case .periodCountsBlocksOnly: .script { CustodyScenario.evidenceAfterFastBlocks.violation() }
     case .doubtCountsAsAge: .script { PriceScenario.forcedInDoubt.violation() }
