@@ -35,12 +35,12 @@ struct ExpiryPayoff {
   }
 
   /// The values at these ascending prices, and at those among them that settle the first expiry at one of its strikes.
-  func points(atAndBetween prices: [Price], pause: () -> Void) -> [RiskOutlook.Point] {
+  func points(atAndBetween prices: [Price], pause: () throws -> Void) rethrows -> [RiskOutlook.Point] {
     guard let lowest = prices.first, let highest = prices.last else { return [] }
     let strikes = positions.map(\.greeks.instrument).filter { $0.expiry == expiry && $0.kind != .future }.map(\.strike)
     let bends = strikes.compactMap(price(settlingAt:)).filter { $0 > lowest && $0 < highest }
-    return Set(prices + bends).sorted().map { price in
-      defer { pause() }
+    return try Set(prices + bends).sorted().map { price in
+      try pause()
       return RiskOutlook.Point(price: price, value: value(at: price))
     }
   }

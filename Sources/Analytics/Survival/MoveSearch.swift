@@ -38,17 +38,17 @@ struct MoveSearch {
   private static func step(at distance: Double) -> Double { max(0.005, distance / 5) }
 
   /// The least distance at which `left` turns negative, or nil if it does not within the limit. `left(0)` is not negative.
-  func nearest(_ left: (Double) -> Double) -> Double? {
-    var last: Sample = (0, left(0))
+  func nearest(_ left: (Double) throws -> Double) rethrows -> Double? {
+    var last: Sample = (0, try left(0))
     var beforeLast: Sample = last
     var dips: Int = 0
     for distance in stops {
-      let next: Sample = (distance, left(distance))
-      if next.left < 0 { return Self.bisect(last, next, left) }
+      let next: Sample = (distance, try left(distance))
+      if next.left < 0 { return try Self.bisect(last, next, left) }
       if dips < Self.dipsMax, Self.mayHideCrossing(beforeLast, last, next) {
         dips += 1
-        if let below = Self.descend(from: beforeLast.distance, to: distance, left) {
-          return Self.bisect(below.distance > last.distance ? last : beforeLast, below, left)
+        if let below = try Self.descend(from: beforeLast.distance, to: distance, left) {
+          return try Self.bisect(below.distance > last.distance ? last : beforeLast, below, left)
         }
       }
       (beforeLast, last) = (last, next)
@@ -64,13 +64,14 @@ struct MoveSearch {
   }
 
   /// A golden-section search for the minimum, which stops at the first negative value.
-  private static func descend(from start: Double, to end: Double, _ left: (Double) -> Double) -> Sample? {
+  private static func descend(from start: Double, to end: Double, _ left: (Double) throws -> Double) rethrows -> Sample?
+  {
     let golden: Double = 0.381_966
     var (low, high): (Double, Double) = (start, end)
-    var best: Sample = (low + golden * (high - low), left(low + golden * (high - low)))
+    var best: Sample = (low + golden * (high - low), try left(low + golden * (high - low)))
     for _ in 1..<dipSteps where best.left >= 0 {
       let distance: Double = low + high - best.distance
-      var other: Sample = (distance, left(distance))
+      var other: Sample = (distance, try left(distance))
       if other.left < best.left { swap(&best, &other) }
       if other.distance < best.distance { low = other.distance } else { high = other.distance }
     }
@@ -78,11 +79,11 @@ struct MoveSearch {
   }
 
   /// Narrows the bracket to half a percent of the distance, and interpolates within it.
-  private static func bisect(_ safe: Sample, _ failed: Sample, _ left: (Double) -> Double) -> Double {
+  private static func bisect(_ safe: Sample, _ failed: Sample, _ left: (Double) throws -> Double) rethrows -> Double {
     var (safe, failed): (Sample, Sample) = (safe, failed)
     for _ in 0..<bisectionsMax where failed.distance - safe.distance > max(resolution, failed.distance / 200) {
       let distance: Double = (safe.distance + failed.distance) / 2
-      let middle: Sample = (distance, left(distance))
+      let middle: Sample = (distance, try left(distance))
       if middle.left < 0 { failed = middle } else { safe = middle }
     }
     return safe.distance + (failed.distance - safe.distance) * safe.left / (safe.left - failed.left)

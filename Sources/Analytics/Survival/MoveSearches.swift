@@ -22,8 +22,8 @@ struct MoveSearches {
   static func spot(of move: Double) -> Int64 { Int64((expm1(move) * 1e6).rounded()) }
 
   /// The nearest moves in log price after which `left` is negative. `left(0)` is not.
-  func nearest(_ left: (Double) -> Double) -> (up: Double?, down: Double?) {
-    (searchUp.nearest(left), searchDown.nearest { left(-$0) }.map { -$0 })
+  func nearest(_ left: (Double) throws -> Double) rethrows -> (up: Double?, down: Double?) {
+    (try searchUp.nearest(left), try searchDown.nearest { try left(-$0) }.map { -$0 })
   }
 
   /// Equity has its minima near long strikes. Maintenance margin peaks where one of rule 21's nine spot moves lands on such a

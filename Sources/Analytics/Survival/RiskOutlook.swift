@@ -51,18 +51,20 @@ public struct RiskOutlook: Sendable {
   /// One for each underlying in which the account has positions or orders, and which has an index price. Each takes about
   /// 100 to 300 revaluations of the positions in it.
   ///
-  /// - Parameter pause: Is called after each price that is tried, so that the caller can give way to more urgent work.
-  public static func all(of portfolio: Portfolio, pause: () -> Void = {}) -> [RiskOutlook] {
+  /// - Parameter pause: Is called before each price that is tried, so that the caller can give way to more urgent work, or
+  ///   give up by throwing.
+  public static func all(of portfolio: Portfolio, pause: () throws -> Void) rethrows -> [RiskOutlook] {
     let positions = portfolio.greeks.positions
-    return portfolio.underlyings.filter { $0.index > 0 }.map { exposure in
+    return try portfolio.underlyings.filter { $0.index > 0 }.map { exposure in
       let held = positions.filter { $0.greeks.instrument.underlying == exposure.underlying }
-      return RiskOutlook(portfolio, exposure, held, pause: pause)
+      return try RiskOutlook(portfolio, exposure, held, pause: pause)
     }
   }
 
   private init(
-    _ portfolio: Portfolio, _ exposure: Portfolio.Exposure, _ positions: [AccountGreeks.Position], pause: () -> Void
-  ) {
+    _ portfolio: Portfolio, _ exposure: Portfolio.Exposure, _ positions: [AccountGreeks.Position],
+    pause: () throws -> Void
+  ) rethrows {
     var moved = MovedPortfolio(portfolio, exposure)
     underlying = exposure.underlying
     index = exposure.index
@@ -70,11 +72,11 @@ public struct RiskOutlook: Sendable {
 
     let searches = MoveSearches(portfolio, exposure)
     let levelsNow = moved.levels(afterSpot: 0)
-    limits = Level.allCases.compactMap { level in
+    limits = try Level.allCases.compactMap { level in
       guard let buffer = levelsNow.buffer(above: level) else { return nil }
       guard buffer >= 0 else { return Limit(level: level, fall: nil, rise: nil, isBreached: true) }
-      let moves = searches.nearest { move in
-        defer { pause() }
+      let moves = try searches.nearest { move in
+        try pause()
         return moved.bufferMin(above: level, afterSpot: MoveSearches.spot(of: move))
       }
       func price(after move: Double) -> Price { Self.price(exposure.index, afterSpot: MoveSearches.spot(of: move)) }
@@ -82,15 +84,15 @@ public struct RiskOutlook: Sendable {
     }
 
     let reach = min(-WhatIf.spotRange.lowerBound, max(Self.reachMin, exposure.priceRange))
-    today = (-Self.stepsEachWay...Self.stepsEachWay).map { step in
-      defer { pause() }
+    today = try (-Self.stepsEachWay...Self.stepsEachWay).map { step in
+      try pause()
       let spot = reach * step / Self.stepsEachWay
       return Point(price: Self.price(exposure.index, afterSpot: spot), value: moved.bounds(afterSpot: spot).value)
     }
 
     let payoff = ExpiryPayoff(positions, index: exposure.index, valueNow: moved.bounds(afterSpot: 0).value)
     expiry = payoff?.expiry
-    atExpiry = payoff?.points(atAndBetween: today.map(\.price), pause: pause) ?? []
+    atExpiry = try payoff?.points(atAndBetween: today.map(\.price), pause: pause) ?? []
   }
 
   private static func price(_ index: Price, afterSpot spot: Int64) -> Price {

@@ -36,7 +36,7 @@ final class AccountCache<Value: Sendable>: Sendable {
   private static var ageMax: Int64 { Duration64.minute }
   private static var entriesMax: Int { 1_024 }
   /// How long a request waits if there is an outdated figure to show.
-  private static var patience: Int64 { 500 * Duration64.millisecond }
+  private static var patienceWithFigure: Int64 { 500 * Duration64.millisecond }
   private static var pollInterval: Duration { .milliseconds(10) }
 
   private let pendingMax: Int
@@ -67,9 +67,11 @@ final class AccountCache<Value: Sendable>: Sendable {
     start { [self] value in store(value, for: standing) }
   }
 
-  /// Nil if the account has no figure yet.
-  func answer(for standing: AccountStanding) async -> Answer? {
-    let began = Clock.monotonic
+  /// How long a request waits for a new figure.
+  func patience(hasFigure: Bool) -> Int64 { hasFigure ? Self.patienceWithFigure : patienceForFirst }
+
+  /// Nil if the account has no figure yet. The request's patience counts from `began`.
+  func answer(for standing: AccountStanding, since began: Instant) async -> Answer? {
     while true {
       let now = Clock.monotonic
       let (stored, isPending) = state.withLock {
@@ -77,7 +79,7 @@ final class AccountCache<Value: Sendable>: Sendable {
       }
       let entry = stored.flatMap { now - $0.madeAt < Self.ageMax ? $0 : nil }
       if let entry, holds(standing, entry.standing) { return Answer(value: entry.value, height: entry.standing.height) }
-      let isWorthWaiting = isPending && now - began < (entry == nil ? patienceForFirst : Self.patience)
+      let isWorthWaiting = isPending && now - began < patience(hasFigure: entry != nil)
       guard isWorthWaiting, (try? await Task.sleep(for: Self.pollInterval)) != nil else {
         return entry.map { Answer(value: $0.value, height: $0.standing.height, isOutdated: true) }
       }

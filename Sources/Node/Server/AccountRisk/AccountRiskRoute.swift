@@ -3,8 +3,10 @@
 
 import APIModel
 import Clearing
+import HTTPServing
 import History
 import Hummingbird
+import Networking
 import Node
 import Platform
 import Primitives
@@ -18,6 +20,8 @@ final class AccountRiskRoute: Sendable {
     let underlyings: [UnderlyingTerms]
     let point: ReadPoint
     let readAt: Timestamp
+    /// A new outlook is due, but the client has another one pending.
+    let lacksTurn: Bool
   }
 
   /// An account with more positions and orders than this is large.
@@ -25,6 +29,7 @@ final class AccountRiskRoute: Sendable {
 
   private let api: APIServer
   private let isOn: Bool
+  private let demand: OutlookDemand = OutlookDemand()
   /// Small accounts have a thread of their own, so that their outlooks never wait for those of market makers.
   private let smallOutlooks: OutlookWorker
   private let largeOutlooks: OutlookWorker
@@ -36,8 +41,8 @@ final class AccountRiskRoute: Sendable {
   init(_ api: APIServer, isOn: Bool, restFactor: Int64) {
     self.api = api
     self.isOn = isOn
-    smallOutlooks = OutlookWorker(restFactor: restFactor)
-    largeOutlooks = OutlookWorker(restFactor: restFactor)
+    smallOutlooks = OutlookWorker(restFactor: restFactor, demand: demand)
+    largeOutlooks = OutlookWorker(restFactor: restFactor, demand: demand)
   }
 
   func answer(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
@@ -56,11 +61,11 @@ final class AccountRiskRoute: Sendable {
   {
     let allowance = ReadBudget.current
     try await allowance?.rest(afterScanning: 0)
-    let reading = try await api.read(options) { [self] replica, point in
-      try read(id, from: &replica, at: point, allowance: allowance)
-    }
-    let profit = await profits.answer(for: reading.standing)
-    let outlook = await outlooks(for: reading.valuation).answer(for: reading.standing)
+    demand.beginRequest(for: id)
+    defer { demand.endRequest(for: id, isAnswered: !Task.isCancelled) }
+    let (reading, outlook) = try await readWithOutlook(id, options)
+    let profit = await profits.answer(for: reading.standing, since: Clock.monotonic)
+    try Task.checkCancellation()
     return try await offLoop {
       let began = Clock.threadTime
       defer { allowance?.charge(scanning: Clock.threadTime - began) }
@@ -75,16 +80,42 @@ final class AccountRiskRoute: Sendable {
     account.view.positions.count + account.view.orders.count > Self.smallItemsMax ? largeOutlooks : smallOutlooks
   }
 
-  /// On the replica's loop, at the final state. It starts the slow figures that are due.
-  private func read(_ id: AccountID, from replica: inout Replica, at point: ReadPoint, allowance: (any ReadAllowance)?)
-    throws -> Reading
+  /// A client that has another account's outlook pending waits for its end, and then reads this account again.
+  private func readWithOutlook(_ id: AccountID, _ options: ReadOptions) async throws
+    -> (Reading, OutlookWorker.Cache.Answer?)
   {
+    let allowance = ReadBudget.current
+    // Only the trading listener knows who is behind a proxy. Everybody on the socket counts as one client.
+    let address = (allowance as? ClientAllowance)?.client ?? HTTPConnection.current?.peer ?? .unspecified
+    let client = address.client
+    let first = try await api.read(options) { [self] replica, point in
+      try read(id, from: &replica, at: point, allowance: allowance) { $0.turn(of: client) }
+    }
+    let began = Clock.monotonic
+    let worker = outlooks(for: first.valuation)
+    let outlook = await worker.answer(for: first.standing, since: began)
+    guard first.lacksTurn, outlook?.isOutdated != false,
+      let turn = try await worker.awaitTurn(of: client, having: outlook, since: began)
+    else { return (first, outlook) }
+    let second = try await api.read(options) { [self] replica, point in
+      try read(id, from: &replica, at: point, allowance: allowance) { _ in turn }
+    }
+    return (second, await outlooks(for: second.valuation).answer(for: second.standing, since: began))
+  }
+
+  /// On the replica's loop, at the final state. It starts the slow figures that are due.
+  private func read(
+    _ id: AccountID, from replica: inout Replica, at point: ReadPoint, allowance: (any ReadAllowance)?,
+    takeTurn: (OutlookWorker) -> OutlookWorker.Turn?
+  ) throws -> Reading {
     guard let valuation = replica.valuation(of: id) else {
       guard replica.account(id) != nil else { throw APIError.noAccount(id, in: replica.clearing) }
       throw APIError.malformed("the house's accounts have no margin", hint: "See /v1/accounts/\(id.hex).")
     }
     let standing = AccountStanding(valuation, at: point.height)
-    outlooks(for: valuation).renew(for: standing, allowance: allowance) { replica.clearing.portfolio(of: id) }
+    let worker = outlooks(for: valuation)
+    let hasTurn = worker.renew(
+      for: standing, allowance: allowance, takeTurn: { takeTurn(worker) }, copy: { replica.clearing.portfolio(of: id) })
     if !id.isReserved {
       profits.renew(for: standing) { deliver in
         api.history.startAndRead(at: point.height) { deliver(try? RealisedProfit(of: id, in: $0.get())) }
@@ -92,7 +123,7 @@ final class AccountRiskRoute: Sendable {
     }
     return Reading(
       valuation: valuation, standing: standing, underlyings: replica.clearing.terms.underlyings, point: point,
-      readAt: api.host.clock.wall)
+      readAt: api.host.clock.wall, lacksTurn: !hasTurn)
   }
 }
 

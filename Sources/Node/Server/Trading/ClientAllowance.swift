@@ -10,8 +10,8 @@ final class ClientAllowance: ReadAllowance {
   /// A request with a read this long is not refused afterwards: that read alone may have exhausted the meter.
   private static let costlyRead: Int64 = Duration64.millisecond
 
+  let client: IPAddress
   private let clients: RemoteClients
-  private let client: IPAddress
   private let mayRefuse: Bool
   private let hasMadeCostlyRead: Atomic<Bool> = Atomic(false)
 

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct RiskOutlookTests {
   private func outlooks(_ venue: Venue) throws -> [RiskOutlook] {
-    RiskOutlook.all(of: try #require(venue.house.portfolio(of: venue.account)))
+    RiskOutlook.all(of: try #require(venue.house.portfolio(of: venue.account)), pause: {})
   }
 
   private func scenario(_ legs: [Leg], volatility: Int64 = 800_000) throws -> MarginScenario {
@@ -20,6 +20,25 @@ import Testing
   private func buffer(_ margin: MarginView, above level: RiskOutlook.Level) -> Amount {
     margin.equity
       - (level == .initial ? margin.initial : level == .maintenance ? margin.maintenance : margin.stopLevel ?? .max)
+  }
+
+  @Test func `It stops at whichever pause throws`() throws {
+    let venue = try Venue([.future(1)])
+    try venue.setBuffer(.liquidation, to: 20_000)
+    let portfolio = try #require(venue.house.portfolio(of: venue.account))
+    var all = 0
+    _ = RiskOutlook.all(of: portfolio) { all += 1 }
+    try #require(all > 50)
+    for last in [1, all / 2, all] {
+      var pauses = 0
+      #expect(throws: CancellationError.self) {
+        try RiskOutlook.all(of: portfolio) {
+          pauses += 1
+          if pauses == last { throw CancellationError() }
+        }
+      }
+      #expect(pauses == last)
+    }
   }
 
   @Test func `One future meets each level where its margin, which falls with the price, says`() throws {
