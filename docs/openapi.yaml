@@ -2609,9 +2609,15 @@ components:
           items:
             $ref: "#/components/schemas/Protection"
         lease:
+          description: "The dead man's switch that runs out first."
           oneOf:
             - $ref: "#/components/schemas/Lease"
             - type: "null"
+        leases:
+          description: "The dead man's switch of each key that has one. Empty before protocol version 7."
+          type: array
+          items:
+            $ref: "#/components/schemas/Lease"
         height:
           type: integer
         stateRoot:
@@ -4397,10 +4403,13 @@ components:
       type: string
       enum: [rotation, coin]
     Lease:
-      description: "The dead man's switch. All orders are cancelled if the account sends nothing for `span`."
+      description: "A dead man's switch. A key's orders are cancelled if it sends nothing for `span`. Before protocol version 7, all keys of an account share one."
       type: object
       required: [span, until]
       properties:
+        key:
+          description: "The key that it belongs to. Only in an account's `leases`."
+          $ref: "#/components/schemas/Hash"
         span:
           description: "A duration such as 30s."
           type: string
@@ -4511,12 +4520,12 @@ components:
           type: integer
     Link:
       type: object
-      required: [link, packets, parcels, height, stateRoot, consistency]
+      required: [link, packets, parcels, height, stateRoot, consistency, next]
       properties:
         link:
           $ref: "#/components/schemas/LinkSummary"
         packets:
-          description: "The oldest 256 unsettled packets."
+          description: "At most 256 unsettled packets, oldest first."
           type: array
           items:
             $ref: "#/components/schemas/Packet"
@@ -4531,6 +4540,9 @@ components:
           $ref: "#/components/schemas/Hash"
         consistency:
           $ref: "#/components/schemas/Consistency"
+        next:
+          description: "The cursor of the next page of both lists; null on the last."
+          type: [string, "null"]
     LinkAllowance:
       description: "It refills evenly over a day."
       type: object
@@ -4771,12 +4783,15 @@ components:
           type: integer
     Liquidations:
       type: object
-      required: [liquidations, funds, height, stateRoot, consistency]
+      required: [liquidations, funds, height, stateRoot, consistency, next]
       properties:
         liquidations:
           type: array
           items:
             $ref: "#/components/schemas/Liquidation"
+        total:
+          description: "How many accounts are warned, in liquidation or on sale, on all pages together."
+          type: integer
         funds:
           $ref: "#/components/schemas/Funds"
         height:
@@ -4785,6 +4800,9 @@ components:
           $ref: "#/components/schemas/Hash"
         consistency:
           $ref: "#/components/schemas/Consistency"
+        next:
+          description: "The cursor of the next page; null on the last."
+          type: [string, "null"]
     ListingRule:
       description: "The engine lists by it what is missing (rules LIST-1 to LIST-4)."
       type: object
@@ -7678,6 +7696,9 @@ components:
           type: array
           items:
             type: string
+        backstopWarning:
+          description: "Present while there are leveraged positions, and no backstop provider could take any over. The wording may change."
+          type: string
         priceWarnings:
           description: "About surfaces that are carried or overdue, and about prices for which this validator has at most one source. Absent while there are none. The wording may change."
           type: array
@@ -8277,13 +8298,13 @@ components:
         level:
           $ref: "#/components/schemas/Decimal"
         market:
-          description: "Present, and true, for a market stop (REDUCE-2). Its price is a limit only if it has no position to close."
+          description: "Present, and true, if it has no limit (REDUCE-2). Its price then binds only an entry, or an option's take-profit on the index."
           type: boolean
         firedAt:
-          description: "Present once a market stop has fired: the time of that, in ISO 8601. It is then still trying to trade its quantity."
+          description: "Present while a stop that has fired is still trying to trade its quantity: the time of its firing, in ISO 8601."
           $ref: "#/components/schemas/Time"
         partner:
-          description: "The OCO trigger that is cancelled when this one fires."
+          description: "The other trigger of its pair, which shrinks by what this one trades."
           oneOf:
             - $ref: "#/components/schemas/Integer"
             - type: "null"

@@ -377,6 +377,13 @@ groups:
         annotations:
           summary: "The default fund does not cover the two largest stress losses"
           description: "`novation risk stress` lists the owners with the largest uncovered losses."
+      - alert: NovationBackstopMissing
+        expr: novation_backstop_missing == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Leveraged positions have no backstop provider with spare margin"
+          description: "A crash would tear up what the order book does not take. A funded account can register with `novation liquidation backstop`."
   # Scrape each `novation oracle feed` as the job `novation-oracle`.
   - name: novation-oracle
     rules:

@@ -250,5 +250,9 @@ public struct BlockExecutor: Sendable {
 
   public mutating func solvencyPath(of id: AccountID) -> SumPath? { clearing.solvencyPath(of: id) }
 
-  public mutating func liquidations() -> [LiquidationView] { clearing.liquidations() }
+  public mutating func liquidation(from number: Int) -> (found: LiquidationView?, next: Int)? {
+    clearing.liquidation(from: number)
+  }
+
+  public mutating func lacksBackstop() -> Bool { clearing.lacksBackstop() }
 }

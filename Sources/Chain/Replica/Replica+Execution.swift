@@ -42,8 +42,13 @@ extension Replica {
   /// The account's way to the sum of all that is owed; makes the tree over them where there is none yet.
   public mutating func solvencyPath(of id: AccountID) -> SumPath? { executor.solvencyPath(of: id) }
 
-  /// The accounts in liquidation, likewise.
-  public mutating func liquidations() -> [LiquidationView] { executor.liquidations() }
+  /// One step of a walk over the accounts in liquidation. See `ClearingHouse.liquidation(from:)`.
+  public mutating func liquidation(from number: Int) -> (found: LiquidationView?, next: Int)? {
+    executor.liquidation(from: number)
+  }
+
+  /// Whether leveraged positions have no backstop provider.
+  public mutating func lacksBackstop() -> Bool { executor.lacksBackstop() }
 
   mutating func notarized(_ hash: Digest, _ proposal: Proposal) {
     guard insert(hash, proposal) else { return }
@@ -67,7 +72,7 @@ extension Replica {
   /// Executes towards `target` as far as data and signatures are there, after undoing what is not on its chain.
   mutating func execute(at now: Moment, into effects: inout [Effect]) {
     let goal: Digest = branchAwaited ?? blocks.target
-    if goal == blocks.executedTip { return }
+    if goal == blocks.executedTip || intermission.isRunning { return }
     if reads.hasParkedReaders, blocks.speculative.isEmpty || journal.wanted != nil { return }
     guard let path = blocks.path(to: goal) else { return }
     let shared = zip(blocks.speculative, path).prefix { $0 == $1 }.count
@@ -77,7 +82,7 @@ extension Replica {
       let isFull: Bool =
         blocks.speculative.count >= settings.uncommittedMax
         && blocks.speculative.first.flatMap { blocks[$0]?.certificate } != nil
-      guard !isFull, executeOne(hash, at: now, into: &effects) else { return }
+      guard !isFull, executeOne(hash, at: now, into: &effects), !intermission.isRunning else { return }
     }
   }
 
@@ -126,6 +131,7 @@ extension Replica {
     tellIfLast(block, isFinal: false, at: now)
     sendLateShare(of: block, into: &effects)
     certify(hash, into: &effects)
+    if intermission.followsDeferredWork, clearing.hasDeferredWork { intermission.begin() }
     if proposals.wanted != nil { answerProposal(at: now) }
     return true
   }

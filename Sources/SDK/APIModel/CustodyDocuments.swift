@@ -66,6 +66,17 @@ public struct WithdrawalsDocument: Codable, Sendable {
   }
 }
 
+extension WithdrawalsDocument {
+  /// Most withdrawals of one answer.
+  package static let pageSize: Int = 1_000
+
+  /// The number from which the next page starts. Only a full page can have one after it.
+  package var nextNumber: UInt64? {
+    guard withdrawals.count >= Self.pageSize, let last = withdrawals.last?.withdrawal, last < .max else { return nil }
+    return last + 1
+  }
+}
+
 /// The engine lists by it what is missing (rules LIST-1 to LIST-4).
 public struct ListingRuleDocument: Codable, Sendable {
   public var underlying: String

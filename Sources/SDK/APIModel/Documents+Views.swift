@@ -79,7 +79,7 @@ extension AccountDocument {
       subAccounts: view.subAccounts.map { SubAccountDocument($0, of: view.account) },
       acceptances: view.acceptances.map { AcceptanceDocument($0, underlyings: underlyings) },
       protections: view.protections.map { ProtectionDocument($0, underlyings: underlyings) },
-      lease: view.lease.map { LeaseDocument($0) },
+      lease: view.lease.map { LeaseDocument($0) }, leases: view.leases.map { LeaseDocument($0) },
       height: point.height, stateRoot: point.stateRoot, consistency: point.consistency, proof: nil)
   }
 }
@@ -92,6 +92,10 @@ extension SubAccountDocument {
 
 extension LeaseDocument {
   init(_ lease: LeaseRecord) { self.init(span: TimeSpan.format(lease.span), until: ISO8601.format(lease.until)) }
+
+  init(_ lease: KeyLease) {
+    self.init(key: lease.key.hex, span: TimeSpan.format(lease.span), until: ISO8601.format(lease.until))
+  }
 }
 
 extension ProtectionDocument {
@@ -202,7 +206,7 @@ extension TradeDocument {
 }
 
 extension LiquidationsDocument {
-  public init(_ views: [LiquidationView], _ funds: FundsView, at point: ReadPoint) {
+  public init(_ views: [LiquidationView], of total: Int, next: String?, _ funds: FundsView, at point: ReadPoint) {
     func shares(_ list: [FundsView.Share]) -> [FundShareDocument] {
       list.map { FundShareDocument(account: $0.account.hex, amount: money($0.amount)) }
     }
@@ -211,14 +215,14 @@ extension LiquidationsDocument {
         LiquidationDocument(
           account: $0.account.hex, stage: $0.stage.name, equity: money($0.equity), maintenance: money($0.maintenance),
           reward: money($0.reward), found: $0.found)
-      },
+      }, total: total,
       funds: FundsDocument(
         insurance: money(funds.insurance), houseCapital: money(funds.houseCapital),
         defaultFund: money(funds.defaultFund), earnedFees: money(funds.earnedFees), claims: money(funds.claims),
         required: money(funds.required),
         houseRequired: money(funds.houseRequired), coverage: funds.coverage.map(money), members: shares(funds.members),
         backstops: shares(funds.backstops)),
-      height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
+      height: point.height, stateRoot: point.stateRoot, consistency: point.consistency, next: next)
   }
 }
 

@@ -234,6 +234,8 @@ public struct StatusDocument: Codable, Sendable {
   public var marketWarnings: [String]
   /// About gap allowances that permit no leverage, or are full. Absent while there are none. The wording may change.
   public var allowanceWarnings: [String]?
+  /// Present while there are leveraged positions, and no backstop provider could take any over. The wording may change.
+  public var backstopWarning: String?
   /// About surfaces that are carried or overdue, and about prices for which this validator has at most one source.
   /// Absent while there are none. The wording may change.
   public var priceWarnings: [String]?
@@ -413,7 +415,10 @@ public struct AccountDocument: Codable, Sendable {
   public var acceptances: [AcceptanceDocument]
   /// Market maker protection per underlying: the limits and their usage.
   public var protections: [ProtectionDocument]
+  /// The dead man's switch that runs out first.
   @Nullable public var lease: LeaseDocument?
+  /// The dead man's switch of each key that has one. Empty before protocol version 7.
+  public var leases: [LeaseDocument]?
   public var height: UInt64
   public var stateRoot: HashText
   public var consistency: ConsistencyText
@@ -458,8 +463,11 @@ public struct ProtectionDocument: Codable, Sendable {
   @Nullable public var frozenUntil: TimeText?
 }
 
-/// The dead man's switch. All orders are cancelled if the account sends nothing for `span`.
+/// A dead man's switch. A key's orders are cancelled if it sends nothing for `span`. Before protocol version 7, all
+/// keys of an account share one.
 public struct LeaseDocument: Codable, Sendable {
+  /// The key that it belongs to. Only in an account's `leases`.
+  public var key: HashText?
   /// A duration such as 30s.
   public var span: String
   public var until: TimeText
@@ -742,10 +750,14 @@ public struct FundsDocument: Codable, Sendable {
 
 public struct LiquidationsDocument: Codable, Sendable {
   public var liquidations: [LiquidationDocument]
+  /// How many accounts are warned, in liquidation or on sale, on all pages together.
+  public var total: Int?
   public var funds: FundsDocument
   public var height: UInt64
   public var stateRoot: HashText
   public var consistency: ConsistencyText
+  /// The cursor of the next page; null on the last.
+  @Nullable public var next: String?
 }
 
 public struct BlockDocument: Codable, Sendable {
@@ -974,6 +986,8 @@ public struct ReceiptDocument: Codable, Sendable {
   /// Only in the answer to a submission, and not proven: accounts that its deposits opened (from protocol version 4),
   /// or will open once a quorum has attested them.
   public var newAccounts: [HashText]?
+  /// Only in the answer to a submission, and not proven: those of its deposits that wait for their credit.
+  public var waitingDeposits: [WaitingDepositDocument]?
   /// Only in the answer to a revocation, and not proven: what the key still has open on the account.
   public var remaining: RemainingOrdersDocument?
   /// Only in the answer to a submission, and not proven: stop and take-profit orders that outlast a position which it

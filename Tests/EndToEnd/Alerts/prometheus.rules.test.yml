@@ -859,6 +859,22 @@ tests:
               description: "`novation risk stress` lists the owners with the largest uncovered losses."
       - { eval_time: 26m, alertname: NovationCover2Unfunded, exp_alerts: [] }
 
+  - name: the backstop provider is briefly out of margin, and later leaves until another registers
+    interval: 1m
+    input_series:
+      - { series: 'novation_backstop_missing{job="novation",instance="a"}', values: '0 1x3 0x4 1x9 0x3' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationBackstopMissing, exp_alerts: [] }
+      - { eval_time: 14m, alertname: NovationBackstopMissing, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: NovationBackstopMissing
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "Leveraged positions have no backstop provider with spare margin"
+              description: "A crash would tear up what the order book does not take. A funded account can register with `novation liquidation backstop`."
+      - { eval_time: 21m, alertname: NovationBackstopMissing, exp_alerts: [] }
+
   - name: a validator loses two minutes of an hour
     interval: 1m
     input_series:

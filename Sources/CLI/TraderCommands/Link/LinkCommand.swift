@@ -43,7 +43,10 @@ struct LinkCommand: AsyncParsableCommand {
       let owner: AccountID? = try account.map { try KeyLocator(socket: query.socket.socket).account($0) }
       let id: Digest = try await link.resolve(at: query.socket.api, timeout: query.timeout.timeout.duration)
       let path = RequestPath("links", id.hex).with("account", owner?.hex)
-      try await query.show(LinkDocument.self, at: path, LinkView.link)
+      let all = try await NodeAnswer.joining(["packets", "parcels"], at: path, next: \.next) {
+        try await query.read(LinkDocument.self, at: $0)
+      }
+      query.print(all, LinkView.link)
     }
   }
 

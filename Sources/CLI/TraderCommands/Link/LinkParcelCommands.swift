@@ -92,12 +92,12 @@ extension LinkCommand {
     func run() async throws {
       let signer: LinkSigner = try await LinkSigner(signing)
       let (id, record, _): (LinkID, Link, Timestamp) = try await signer.read(link)
-      // A node lists only so many parcels, so those of the likely owners are asked for as well.
-      for owner in [nil, signer.account, record.local.account] {
-        let path: RequestPath = RequestPath("links", id.hex).with("account", owner?.hex)
-        let parcels = try await signer.api.read(LinkDocument.self, at: path, timeout: signer.timeout).parcels
-        guard let found = parcels.first(where: { $0.packet == packet }), let parcel = AccountID(hex: found.account)
-        else { continue }
+      let all = try await NodeAnswer.joining(["parcels"], at: RequestPath("links", id.hex), next: \.next) {
+        try await signer.api.answer(LinkDocument.self, at: $0, timeout: signer.timeout)
+      }
+      if let found = all.document.parcels.first(where: { $0.packet == packet }),
+        let parcel = AccountID(hex: found.account)
+      {
         return try await signer.report(
           try await signer.submit(.collect(parcel: parcel)),
           members: ["link": id.hex, "parcel": parcel.hex]

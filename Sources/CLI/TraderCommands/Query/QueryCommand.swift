@@ -16,7 +16,7 @@ struct QueryCommand: AsyncParsableCommand {
       CandlesQuery.self, TickerQuery.self, SettlementQuery.self,
       Block.self, TransactionQuery.self,
       CertificateQuery.self, KeysQuery.self, Oracle.self, Liquidations.self, Withdrawal.self,
-      ListingRules.self,
+      WaitingDepositsQuery.self, ListingRules.self,
       ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self, PrivateBookQuery.self,
     ])
 
@@ -141,7 +141,10 @@ struct QueryCommand: AsyncParsableCommand {
       commandName: "liquidations", abstract: "Show accounts in liquidation and the default waterfall's funds.")
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      try await query.show(LiquidationsDocument.self, at: RequestPath("liquidations"), MarketView.liquidations)
+      let all = try await NodeAnswer.joining(["liquidations"], at: RequestPath("liquidations"), next: \.next) {
+        try await query.read(LiquidationsDocument.self, at: $0)
+      }
+      query.print(all, MarketView.liquidations)
     }
   }
 
@@ -161,9 +164,11 @@ struct QueryCommand: AsyncParsableCommand {
 
     func run() async throws {
       guard let number else {
-        return try await query.show(WithdrawalsDocument.self, at: RequestPath("withdrawals")) {
-          MarketView.withdrawals($0.withdrawals, $1)
-        }
+        let all = try await NodeAnswer<WithdrawalsDocument>.joining(
+          ["withdrawals"], at: RequestPath("withdrawals"), parameter: "from",
+          next: { $0.nextNumber.map { String($0) } },
+          read: { try await query.read(WithdrawalsDocument.self, at: $0) })
+        return query.print(all) { MarketView.withdrawals($0.withdrawals, $1) }
       }
       try await query.show(WithdrawalDocument.self, at: RequestPath("withdrawals", String(number))) {
         MarketView.withdrawals([$0], $1)

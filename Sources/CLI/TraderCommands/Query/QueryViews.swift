@@ -73,6 +73,9 @@ enum MarketView {
     facts.add("default fund", money: HumanText.decimal(funds.defaultFund) + against(funds.required))
     facts.add("claims", money: HumanText.decimal(funds.claims))
     facts.add("earned fees", money: HumanText.decimal(funds.earnedFees))
+    let limits = funds.backstops.reduce(Amount(0)) { $0.saturatingAdding((try? TypedDecimal.money($1.amount)) ?? 0) }
+    let providers = "\(funds.backstops.count), with limits of \(style.money(HumanText.decimal(money(limits))))"
+    facts.add("backstop providers", funds.backstops.isEmpty ? "none" : providers)
     let entries = document.liquidations
     guard !entries.isEmpty else { return facts.render(style: style) + "No accounts are in liquidation.\n" }
     var table = TextTable([

@@ -62,6 +62,7 @@ enum StatusView {
 
   private static func warnings(_ status: StatusDocument, _ style: Style) -> String {
     var sentences = (status.priceWarnings ?? []) + status.warnings + (status.allowanceWarnings ?? [])
+    if let warning = status.backstopWarning { sentences.append(warning) }
     // A test network is not meant to last, so there only the line about the standbys says it.
     if let warning = status.healing?.warning, status.network != "test" { sentences.append(warning) }
     return MarketWarnings(status: status).render(style) + MeasuresInForce(status: status).marginRaises.render(style)

@@ -1,5 +1,6 @@
 // `novation top`: a screen about one node that is drawn again and again.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -40,11 +41,18 @@ struct TopCommand: AsyncParsableCommand {
   }
 
   private func look(_ api: NodeAPI) async throws -> TopView.Look {
-    func read<Document: Decodable>(_ noun: String) async throws -> NodeAnswer<Document> {
-      try await api.answer(Document.self, at: RequestPath(noun).with("consistency", "local"), timeout: .seconds(3))
+    func read<Document: Decodable>(_ path: RequestPath) async throws -> NodeAnswer<Document> {
+      try await api.answer(Document.self, at: path.with("consistency", "local"), timeout: .seconds(3))
+    }
+    func liquidations() async throws -> NodeAnswer<LiquidationsDocument> {
+      let path = RequestPath("liquidations")
+      // The screen shows only their number and the funds.
+      guard json.json else { return try await read(path.with("limit", "1")) }
+      return try await NodeAnswer.joining(["liquidations"], at: path, next: \.next, read: read)
     }
     return TopView.Look(
-      at: Clock.monotonic, status: try await read("status"), validators: try await read("validators"),
-      oracle: try await read("oracle"), liquidations: try await read("liquidations"))
+      at: Clock.monotonic, status: try await read(RequestPath("status")),
+      validators: try await read(RequestPath("validators")), oracle: try await read(RequestPath("oracle")),
+      liquidations: try await liquidations())
   }
 }

@@ -130,7 +130,7 @@ struct TopView {
   private func funds(_ look: Look, _ style: Style) -> String {
     let funds = look.liquidations.document.funds
     let totals = look.status.document.totals
-    let inLiquidation = look.liquidations.document.liquidations.count
+    let inLiquidation = look.liquidations.document.total ?? look.liquidations.document.liquidations.count
     func usd(_ amount: String) -> String { printable(style.money(HumanText.decimal(amount))) }
     let liquidations = "\(inLiquidation) in liquidation"
     return "\(HumanText.count(totals.accounts)) accounts, \(HumanText.count(totals.openOrders)) open orders, "

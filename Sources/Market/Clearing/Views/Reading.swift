@@ -138,6 +138,12 @@ extension ClearingHouse {
     custody.withdrawals(from: first, limit: limit)
   }
 
+  /// The largest deposit that the custodian could credit at once now, or nil where no such limit applies (CUSTODY-13).
+  public var depositAllowanceLeft: Amount? {
+    guard market.era.rules.delaysLargeDeposits, !market.terms.hasSources, !market.isShard else { return nil }
+    return custody.tables.delays.allowanceLeft(in: market)
+  }
+
   public var solvency: SolvencyRecord? { custody.solvency }
 
   /// Shows that an account's balance is in `solvency`; nil if there is no such account. Mutating because the tree may have
@@ -158,6 +164,24 @@ extension ClearingHouse {
       if let view = defaults.view(of: account, trading: trading, in: &market) { views.append(view) }
     }
     return views
+  }
+
+  /// One step of a walk over the accounts in liquidation, oldest account first. It passes over a bounded number of others.
+  ///
+  /// - Returns: The account that it has found, if any, and the number at which to go on. Nil when none is left.
+  public mutating func liquidation(from number: Int) -> (found: LiquidationView?, next: Int)? {
+    let accountsPerStep = 4_096
+    let count = market.portfolios.accounts.count
+    guard (0..<count).contains(number), defaults.liquidations.count + defaults.poolSales.count > 0 else { return nil }
+    let end = min(count, number + accountsPerStep)
+    guard let account = defaults.firstInLiquidation(among: number..<end, in: market) else { return (nil, end) }
+    return (defaults.view(of: account, trading: trading, in: &market), account.offset + 1)
+  }
+
+  /// Whether there are leveraged positions, and no backstop provider could take over any of them. Positions count as
+  /// leveraged if a gap would leave a debt (GAP-1). The engine keeps that sum, so this reads only the providers' accounts.
+  public mutating func lacksBackstop() -> Bool {
+    gapExposures().contains { max($0.fall, $0.rise) > 0 } && !defaults.hasBackstopCapacity(in: &market)
   }
 
   /// By underlying. Empty before version 4, and without liquidation.

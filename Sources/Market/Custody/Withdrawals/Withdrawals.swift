@@ -15,11 +15,16 @@ extension Custody {
   /// An open withdrawal, or nil if there is no such number or it is closed.
   public func withdrawal(_ number: UInt64) -> WithdrawalRecord? { tables.withdrawals[WithdrawalKey(number)] }
 
-  /// The open withdrawals from a number on, in ascending order. This reads the whole table.
+  /// The open withdrawals from a number on, in ascending order. This reads every key, but sorts only about two pages of them.
   public func withdrawals(from first: UInt64, limit: Int) -> [(number: UInt64, record: WithdrawalRecord)] {
     var numbers: [UInt64] = []
+    var highestWanted = UInt64.max
     tables.withdrawals.forEach { key, _, _ in
-      if key.number >= first { numbers.append(key.number) }
+      guard key.number >= first, key.number <= highestWanted else { return }
+      numbers.append(key.number)
+      guard limit > 0, numbers.count / 2 >= limit else { return }
+      numbers = Array(numbers.sorted().prefix(limit))
+      highestWanted = numbers[limit - 1]
     }
     return numbers.sorted().prefix(max(0, limit)).compactMap { number in
       withdrawal(number).map { (number, $0) }

@@ -9,9 +9,6 @@ import Primitives
 import Replica
 
 extension APIServer {
-  /// Most withdrawals of one answer.
-  private static let withdrawalsMax = 1_000
-
   func withdrawals(_ request: Request) async throws -> Response {
     let text = request.uri.queryParameters["from"] ?? "0"
     guard let first = UInt64(text) else {
@@ -21,7 +18,7 @@ extension APIServer {
       try await read(try ReadOptions(request)) { replica, point in
         let (time, sources) = (replica.clearing.timestamp, replica.clearing.terms.custody?.sources ?? [])
         return WithdrawalsDocument(
-          withdrawals: replica.clearing.withdrawals(from: first, limit: Self.withdrawalsMax).map {
+          withdrawals: replica.clearing.withdrawals(from: first, limit: WithdrawalsDocument.pageSize).map {
             WithdrawalDocument($0.number, $0.record, at: time, sources: sources)
           }, height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
       })

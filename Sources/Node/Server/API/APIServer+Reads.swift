@@ -178,14 +178,6 @@ extension APIServer {
       })
   }
 
-  func liquidations(_ request: Request) async throws -> Response {
-    APIResponse.json(
-      try await read(try ReadOptions(request)) { [host] replica, point in
-        let funds = replica.clearing.funds(required: host.stressLoss(replica))
-        return LiquidationsDocument(replica.liquidations(), funds, at: point)
-      })
-  }
-
   /// As the network writes it, whatever capitals the request had.
   private func name(_ id: InstrumentID) -> String {
     InstrumentName.format(id, underlyings: underlyings)

@@ -17,6 +17,10 @@ import Threshold
 import Wire
 
 extension APIServer {
+  private static let backstopWarning: String =
+    "leveraged positions have no backstop provider with spare margin, so a crash would tear up what the book does not take; "
+    + "a funded account can register with `novation liquidation backstop`"
+
   func status() async throws -> StatusDocument {
     var status: StatusDocument = try await operatorStatus()
     if isPublic {
@@ -90,6 +94,7 @@ extension APIServer {
         allowanceWarnings: allowances.isEmpty ? nil : allowances,
         priceWarnings: prices.warnings.isEmpty ? nil : prices.warnings, warnings: warnings, consistency: "local")
       status.healing = survey?.healing
+      if !behind, replica.lacksBackstop() { status.backstopWarning = Self.backstopWarning }
       return status
     }
   }

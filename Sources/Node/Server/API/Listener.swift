@@ -19,6 +19,7 @@ final class Listener: Sendable {
   let survival: SurvivalRoute
   let stress: StressRoute
   let accounts: AccountListRoute
+  let liquidations: LiquidationsRoute
   let risk: AccountRiskRoute
   let accountPage: AccountPageRoute
   let dashboard: SecondCache<DashboardPage> = SecondCache()
@@ -37,6 +38,7 @@ final class Listener: Sendable {
     accountPage = AccountPageRoute(api, risk: risk)
     stress = StressRoute(api)
     accounts = AccountListRoute(api)
+    liquidations = LiquidationsRoute(api)
   }
 
   /// The limits are those of `gate`, or on the trading listener those of `trading`.

@@ -25,6 +25,8 @@ struct NodeFigures: Sendable {
   private let books: [Int]
   private let openInterest: Quantity
   private let inLiquidation: Int
+  private let lacksBackstop: Bool
+  private let waitingDeposits: Int
   private let height: Height
   private let storedHeight: Height
   private let provenHeight: Height
@@ -69,6 +71,8 @@ struct NodeFigures: Sendable {
     books = replica.clearing.booksBySides
     openInterest = replica.clearing.openInterest
     inLiquidation = replica.clearing.defaults.count
+    lacksBackstop = replica.lacksBackstop()
+    waitingDeposits = replica.clearing.custody.tables.delays.count
     height = replica.finalHeight
     storedHeight = replica.committedHeight
     provenHeight = host.provenHeight
@@ -249,6 +253,7 @@ struct NodeFigures: Sendable {
     text.add(
       .counter("novation_liquidations_total", "Accounts liquidated, in whole or part."), Double(totals.liquidations))
     text.add(.gauge("novation_accounts_in_liquidation", "Accounts in liquidation now."), Double(inLiquidation))
+    text.add(.gauge("novation_waiting_deposits", "Deposits that wait for their credit."), Double(waitingDeposits))
     text.add(
       .counter("novation_settled_instruments_total", "Instruments settled."), Double(totals.settledInstruments))
     text.add(
@@ -289,6 +294,9 @@ struct NodeFigures: Sendable {
       Double(funds.required) / 1e6)
     text.add(
       .gauge("novation_claims_usd", "Haircuts of gains that are not yet repaid."), Double(funds.claims) / 1e6)
+    text.add(
+      .gauge("novation_backstop_missing", "1 while leveraged positions have no backstop provider with spare margin."),
+      lacksBackstop ? 1 : 0)
     text.add(.gauge("novation_journal_bytes", "Size of the vote journal."), Double(journalBytes))
   }
 }

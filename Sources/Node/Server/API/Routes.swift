@@ -69,10 +69,15 @@ extension Route {
     Route(.get, "/v1/withdrawals/{number}", .everyone(.read), query: "proof") {
       try await $0.api.withdrawal($0.request, $0.context)
     },
+    Route(.get, "/v1/waiting-deposits", .everyone(.read), query: "account cursor limit") {
+      try await $0.api.waitingDeposits($0.request)
+    },
     Route(.get, "/v1/parameters", .everyone(.read)) { try await $0.api.parameters($0.request) },
     Route(.get, "/v1/listing-rules", .everyone(.read)) { try await $0.api.listingRules($0.request) },
     Route(.get, "/v1/oracle", .everyone(.read)) { try await $0.api.oracle($0.request) },
-    Route(.get, "/v1/liquidations", .everyone(.read)) { try await $0.api.liquidations($0.request) },
+    Route(.get, "/v1/liquidations", .everyone(.read), query: "limit cursor") {
+      try await $0.listener.liquidations.answer($0.request)
+    },
     Route(.get, "/v1/validators", .everyone(.read)) { try await $0.api.validators($0.request) },
     Route(.get, "/v1/validators/refusal", .operators, query: "action signer impact") {
       try await $0.api.refusal($0.request)
@@ -80,7 +85,7 @@ extension Route {
     Route(.get, "/v1/keys", .everyone(.read)) { try await $0.api.keys($0.request) },
     Route(.get, "/v1/sealing", .everyone(.read), query: "proof") { try await $0.api.sealing($0.request) },
     Route(.get, "/v1/links", .everyone(.read)) { try await InterchainRoutes(api: $0.api).links($0.request) },
-    Route(.get, "/v1/links/{id}", .everyone(.read), query: "account") {
+    Route(.get, "/v1/links/{id}", .everyone(.read), query: "account cursor") {
       try await InterchainRoutes(api: $0.api).link($0.request, $0.context)
     },
     Route(.get, "/v1/shards", .everyone(.read), query: "owner") {

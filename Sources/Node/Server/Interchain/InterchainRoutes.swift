@@ -24,12 +24,14 @@ struct InterchainRoutes: Sendable {
       throw APIError.malformed("link \"\(text.prefix(80))\" is not 64 hex digits", hint: "See /v1/links.")
     }
     let account: AccountID? = try request.uri.queryParameters.account("account")
+    let cursorText = request.uri.queryParameters["cursor"] ?? "0"
+    guard let cursor = LinkDocument.Cursor(cursorText) else { throw APIError.badCursor(cursorText) }
     return APIResponse.json(
       try await read(request) { system, time, point in
         guard let link: Link = system.links.link(id) else {
           throw APIError.notFound("there is no link \(id.hex)", hint: RejectionCode.unknownLink.hint)
         }
-        return LinkDocument(link, in: system.links, account: account, time: time, at: point)
+        return LinkDocument(link, in: system.links, account: account, from: cursor, time: time, at: point)
       })
   }
 

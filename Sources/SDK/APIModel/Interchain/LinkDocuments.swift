@@ -147,30 +147,66 @@ public struct LinkDocument: Codable, Sendable {
     public var owner: HashText
   }
 
+  /// Where a page begins in each of the two lists.
+  public struct Cursor: Sendable, CustomStringConvertible {
+    fileprivate var firstPacket: UInt64 = 0
+    /// The last parcel of the pages before.
+    fileprivate var afterParcel: AccountID?
+
+    /// The start of both lists.
+    public init() {}
+
+    public init?(_ text: Substring) {
+      let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
+      guard let packet = UInt64(parts[0]) else { return nil }
+      firstPacket = packet
+      guard parts.count == 2 else { return }
+      guard let parcel = AccountID(hex: String(parts[1])) else { return nil }
+      afterParcel = parcel
+    }
+
+    public var description: String { String(firstPacket) + (afterParcel.map { "." + $0.hex } ?? "") }
+  }
+
   /// Of packets, and of parcels.
   public static let listedMax: Int = 256
 
   public var link: LinkSummary
-  /// The oldest 256 unsettled packets.
+  /// At most 256 unsettled packets, oldest first.
   public var packets: [PacketDocument]
   /// At most 256 parcels that wait to be collected.
   public var parcels: [Parcel]
   public var height: UInt64
   public var stateRoot: HashText
   public var consistency: ConsistencyText
+  /// The cursor of the next page of both lists; null on the last.
+  @Nullable public var next: String?
 
   /// With an `account`, only the packets that it sent and the parcels that it owns.
-  public init(_ link: Link, in registry: some LinkReader, account: AccountID?, time: Timestamp, at point: ReadPoint) {
+  public init(
+    _ link: Link, in registry: some LinkReader, account: AccountID?, from cursor: Cursor = Cursor(), time: Timestamp,
+    at point: ReadPoint
+  ) {
     let id: LinkID = link.id
     self.link = LinkSummary(link, in: registry, at: time)
-    packets = registry.packets(of: id, limit: account == nil ? Self.listedMax : .max)
-      .filter { account == nil || $0.record.packet.sender == account }
-      .prefix(Self.listedMax).map { PacketDocument($0.number, $0.record) }
-    parcels = registry.parcels.filter {
-      $0.parcel.link == id && $0.parcel.owner != nil && (account == nil || $0.parcel.owner == account)
+    let isFirstOfAll = account == nil && cursor.firstPacket <= link.settled
+    let packetsLeft = registry.packets(of: id, limit: isFirstOfAll ? Self.listedMax + 1 : .max)
+      .filter { $0.number >= cursor.firstPacket && (account == nil || $0.record.packet.sender == account) }
+    let parcelsLeft = registry.parcels.filter { entry in
+      guard entry.parcel.link == id, let owner = entry.parcel.owner else { return false }
+      return owner == account ?? owner && cursor.afterParcel.map { entry.account > $0 } != false
     }
-    .prefix(Self.listedMax)
-    .map { Parcel(account: $0.account.hex, packet: $0.parcel.number, owner: $0.parcel.owner?.hex ?? "") }
+    let listedPackets = packetsLeft.prefix(Self.listedMax)
+    let listedParcels = parcelsLeft.prefix(Self.listedMax)
+    packets = listedPackets.map { PacketDocument($0.number, $0.record) }
+    parcels = listedParcels.map {
+      Parcel(account: $0.account.hex, packet: $0.parcel.number, owner: $0.parcel.owner?.hex ?? "")
+    }
     (height, stateRoot, consistency) = (point.height, point.stateRoot, point.consistency)
+    guard max(packetsLeft.count, parcelsLeft.count) > Self.listedMax else { return }
+    var rest = cursor
+    if let last = listedPackets.last { rest.firstPacket = last.number + 1 }
+    if let last = listedParcels.last { rest.afterParcel = last.account }
+    next = rest.description
   }
 }

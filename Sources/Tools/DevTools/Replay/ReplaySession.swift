@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import Client
 import Platform
 import Primitives
 import Sodium
@@ -281,8 +282,11 @@ struct ReplaySession {
 
   /// The accounts that are still in liquidation, once the events up to the same height have arrived.
   private mutating func finalLiquidations() async -> LiquidationsDocument? {
-    let path: String = "/v1/liquidations?consistency=local"
-    let document: LiquidationsDocument? = await network.read(LiquidationsDocument.self, path, node: 0)
+    let api = NodeAPI(client: network.clients[0])
+    let path = RequestPath("liquidations").with("consistency", "local")
+    let document = try? await NodeAnswer.joining(["liquidations"], at: path, next: \.next) {
+      try await api.answer(LiquidationsDocument.self, at: $0, timeout: .seconds(10))
+    }.document
     if let document {
       for _ in 0..<200 {
         if events.heard.height >= document.height { return document }

@@ -51,6 +51,23 @@ import Wire
     #expect(!all.link.stalled && LinkSummary(link, in: step.system.links, at: later).stalled)
   }
 
+  @Test(arguments: [(600, 300), (1, 513), (256, 256)])
+  func thePagesOfALinkHaveEachPacketAndParcelOnce(packetCount: Int, parcelCount: Int) throws {
+    let step = story["collect"]
+    let link = try #require(step.system.links.links.first)
+    let busy = try BusyLink(link, in: step.system.links, packets: packetCount, parcels: parcelCount, owner: story.alice)
+    for account in [nil, story.alice] {
+      var pages = [LinkDocument(link, in: busy, account: account, time: 0, at: point)]
+      while let next = pages.last?.next, pages.count < 10 {
+        let cursor = try #require(LinkDocument.Cursor(next[...]))
+        pages.append(LinkDocument(link, in: busy, account: account, from: cursor, time: 0, at: point))
+      }
+      #expect(pages.count == (max(packetCount, parcelCount) + 255) / 256)
+      #expect(pages.flatMap(\.packets).map(\.number) == Array(0..<UInt64(packetCount)))
+      #expect(pages.flatMap(\.parcels).map(\.packet) == Array(0..<UInt64(parcelCount)))
+    }
+  }
+
   @Test func theStatusAddsUpLinksAndTellsHowLateTheyAre() {
     #expect(status(before: "collect").links.unsettled == 4 && status(before: "collect").links.overdueSeconds == 0)
     #expect(status(before: "collect", later: 10 * Duration64.minute).links.overdueSeconds == 540)
@@ -106,4 +123,29 @@ import Wire
     #expect(find(bytesMax: .max) == [shard, record, nil, nil, nil, record])
     #expect(find(bytesMax: 1).count { $0 != nil } == 1)
   }
+}
+
+/// A real link whose first packet is repeated, with parcels that wait to be collected.
+private struct BusyLink: LinkReader {
+  let parcels: [(account: AccountID, parcel: Parcel)]
+  private let registry: LinkRegistry
+  private let unsettled: [(number: UInt64, record: PacketRecord)]
+
+  init(_ link: Link, in registry: LinkRegistry, packets: Int, parcels: Int, owner: AccountID) throws {
+    let record = try #require(registry.packet(0, of: link.id))
+    self.registry = registry
+    unsettled = (0..<UInt64(packets)).map { ($0, record) }
+    self.parcels = (0..<UInt64(parcels)).map { number in
+      var parcel = Parcel(link: link.id, number: number)
+      parcel.owner = owner
+      return (AccountID(words: (number, 0, 0, 1)), parcel)
+    }
+  }
+
+  var linkIDs: [LinkID] { registry.linkIDs }
+  var escrowed: Int128 { registry.escrowed }
+  func link(_ id: LinkID) -> Link? { registry.link(id) }
+  func isStalled(_ id: LinkID, at now: Timestamp) -> Bool { registry.isStalled(id, at: now) }
+  func packet(_ number: UInt64, of id: LinkID) -> PacketRecord? { unsettled.first { $0.number == number }?.record }
+  func packets(of id: LinkID, limit: Int) -> [(number: UInt64, record: PacketRecord)] { Array(unsettled.prefix(limit)) }
 }

@@ -152,8 +152,11 @@ class Protection(Model):
 
 
 class ActiveLease(Model):
-    """The dead man's switch. All orders are cancelled if the account sends nothing for `span`."""
+    """A dead man's switch. A key's orders are cancelled if it sends nothing for `span`. Before protocol version 7,
+    all keys of an account share one.
+    """
 
+    key: str | None = None
     span: str
     until: datetime
 
@@ -173,6 +176,7 @@ class AccountDetails(Model):
     acceptances: list[Acceptance]
     protections: list[Protection]
     lease: ActiveLease | None
+    leases: list[ActiveLease] = field(default_factory=list)
     height: int = field(compare=False)
     state_root: str = field(compare=False)
     consistency: str = field(compare=False)
@@ -844,6 +848,7 @@ class Link(Model):
     height: int = field(compare=False)
     state_root: str = field(compare=False)
     consistency: str = field(compare=False)
+    next: str | None
 
 
 class LiquidationEndedEvent(Model):
@@ -899,10 +904,12 @@ class Funds(Model):
 
 class Liquidations(Model):
     liquidations: list[Liquidation]
+    total: int | None = None
     funds: Funds
     height: int = field(compare=False)
     state_root: str = field(compare=False)
     consistency: str = field(compare=False)
+    next: str | None
 
 
 class ListingRule(Model):
@@ -1504,6 +1511,7 @@ class Status(Model):
     underlyings: list[UnderlyingStatus]
     market_warnings: list[str]
     allowance_warnings: list[str] = field(default_factory=list)
+    backstop_warning: str | None = None
     price_warnings: list[str] = field(default_factory=list)
     warnings: list[str]
     consistency: str = field(compare=False)

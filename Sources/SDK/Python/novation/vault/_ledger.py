@@ -25,7 +25,6 @@ _ACCOUNTS_TABLE: int = 2
 _WITHDRAWALS_TABLE: int = 8
 _SOURCES_TABLE: int = 51
 _RECORDS_PER_READ: int = 4096
-_WITHDRAWALS_PER_PAGE: int = 1000
 # A node waits this long for a quorum. A client waits longer for the node, and so learns why there is no answer.
 _QUORUM_SECONDS: int = 3
 _SERVICE_TIMEOUT_SECONDS: int = 2 * _QUORUM_SECONDS
@@ -147,16 +146,8 @@ class Ledger:
 
     def open_withdrawals(self, source: int) -> list[Withdrawal]:
         """Oldest first. One that closes meanwhile may be missing."""
-        numbers: list[int] = []
-        first = 0
-        while True:
-            page = self.client.withdrawals(from_=first, consistency="linearizable", timeout=_QUORUM_SECONDS)
-            numbers += [row.withdrawal for row in page if row.source == source]
-            if len(page) < _WITHDRAWALS_PER_PAGE:
-                break
-            if page[-1].withdrawal < first:
-                raise ReadError("the node repeats a page of withdrawals", "badResponse")
-            first = page[-1].withdrawal + 1
+        listed = self.client.withdrawals(consistency="linearizable", timeout=_QUORUM_SECONDS)
+        numbers = [row.withdrawal for row in listed if row.source == source]
         # An ID needs the record's bytes, which the list lacks.
         found: list[Withdrawal] = []
         for start in range(0, len(numbers), _RECORDS_PER_READ):
