@@ -1,4 +1,5 @@
 // A protected devnet of one validator, whose prices the test sets. Its funds are 105,000 USD, and volatility is 40 %.
+// Its backstop provider has ended its offer, so what the book does not take is torn up.
 //
 // It starts two hours before the expiry of 26 March 2026. A trader is a key's name, or one with a sub-account such as `alice/1`.
 
@@ -13,6 +14,7 @@ struct FedDevnet {
     let common = ["--protected", "--validators", "1", "--no-instruments", "--clock-start", "2026-03-26T06:00:00Z"]
     let network = FedDevnet(devnet: try Devnet(common + options, nodes: 1))
     defer { network.devnet.tearDown() }
+    try network.must("liquidation backstop --limit 0", by: "backstop")
     // Before the listing, so that no synthetic surface comes first.
     try network.publish(btc: 100_000, eth: 4_000)
     let listings = names.map { #"{"instrument": "\#($0)", "tick": "5", "lot": "0.01"}"# }

@@ -221,7 +221,10 @@ struct DevnetCommand: AsyncParsableCommand {
       do {
         try devnet.startAll()
         try await devnet.waitReady(timeoutSeconds: devnet.startSeconds) { progress.update($0) }
-        if isNew { try await devnet.setListingRules() }
+        if isNew {
+          try await devnet.setListingRules()
+          try await devnet.registerBackstop()
+        }
         guard devnet.document.shardPlan != nil else { return }
         let isDone: Bool? = try await StopSignals.unlessStopped { [devnet] in
           var shards: DevnetShards = DevnetShards(of: devnet)

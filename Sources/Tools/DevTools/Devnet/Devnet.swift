@@ -122,7 +122,7 @@ public struct Devnet: Sendable {
       try FileAccess.write(Array(model.text.utf8), to: layout.tuningModel, mode: 0o600)
     }
     var names = DevnetLayout.traders
-    names += [DevnetLayout.custodian, DevnetLayout.authority]
+    names += [DevnetLayout.custodian, DevnetLayout.authority, DevnetLayout.backstop]
     if options.shards != nil { names += [DevnetShard.relayerKey, DevnetShard.watcherKey] }
     var keys: [String: PublicKey] = [:]
     for name in names {
@@ -155,11 +155,13 @@ public struct Devnet: Sendable {
     }
     // For their bonds.
     funded += validators.map { GenesisFile.Funded(account: $0.key, amount: "1000000.000000") }
+    funded.append(GenesisFile.Funded(account: keys[DevnetLayout.backstop]?.hex ?? "", amount: money(backstopCash)))
     var file = GenesisFile(
       name: "devnet", network: "test", time: ISO8601.format(now), clockStart: ISO8601.format(start),
       clockRate: options.clockRate, underlyings: SyntheticUnderlying.standard.map(\.symbol), validators: validators,
       custodian: keys[DevnetLayout.custodian]?.hex ?? "", listingAuthority: keys[DevnetLayout.authority]?.hex ?? "",
-      accounts: funded, instruments: [], liquidation: options.isProtected ? funds : nil,
+      accounts: funded, instruments: [], risk: .init(forNewNetworkAt: options.protocolVersion),
+      liquidation: options.isProtected ? funds : nil,
       keys: options.epochBlocks.map { .init(epochBlocks: $0) }, protocolVersion: options.protocolVersion)
     if options.isProtected { file.protectPrices() }
     if options.isProtected, ProtocolRules(version: options.protocolVersion).limitsLoneCustodian {

@@ -31,6 +31,8 @@ public struct DevnetLayout: Sendable {
 
   /// The traders that a devnet funds.
   public static let traders = ["alice", "bob", "maker1", "maker2"]
+  /// The backstop provider, which does not trade by itself.
+  public static let backstop: String = "backstop"
   public static let custodian = "custodian"
   public static let authority = "authority"
 }

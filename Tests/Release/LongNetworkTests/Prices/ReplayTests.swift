@@ -81,6 +81,8 @@ extension NetworkTests {
       #expect(suggested.hasSuffix("--no-instruments --clock-start 2026-04-07T09:35:00Z --clock-rate 60"))
       let up = suggested.split(separator: " ").dropFirst().map { String($0) }
       try #require(Program.run(up + ["--validators", "1"]).code == 0)
+      let provider = ["--key", directory + "/keys/backstop.key", "--socket", directory + "/node0/novation.sock"]
+      try #require(Program.run(["liquidation", "backstop", "--limit", "0"] + provider).code == 0)
       let result = Program.run(replay)
       let report = try #require(JSON.parse(result.output), "\(result.error)")
 
