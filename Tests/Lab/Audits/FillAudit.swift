@@ -28,7 +28,30 @@ extension Trading {
       }
       if let fault { found.append(Violation(invariant: 7, detail: "event \(event.sequence): \(fault)")) }
     }
-    return found
+    return found + Self.checkUsablePrices(of: events, after: max(changes.prices, changes.terms), in: market)
+  }
+
+  /// Checks that no position has changed hands in a step that its mark had moved in already (INV-17).
+  private static func checkUsablePrices(of events: [Event], after sequence: UInt64, in market: MarketState)
+    -> [Violation]
+  {
+    guard market.era.rules.tradesOnlyOnUsablePrices else { return [] }
+    // A sealed batch may have traded under the version before.
+    guard !events.contains(where: { $0.kind.tag == .sealOpened }) else { return [] }
+    return events.compactMap { event in
+      let moved: [InstrumentID] =
+        switch event.kind {
+        case .trade(let trade): [trade.instrument]
+        case .comboTrade(let trade): trade.legs.map(\.instrument)
+        case .negotiatedTrade(let trade): trade.trades.map(\.instrument)
+        case .positionMoved(_, _, let instrument, _, _, _): [instrument]
+        default: []
+        }
+      guard event.sequence > sequence, moved.contains(where: market.portfolios.tables.steps.hasMoved) else {
+        return nil
+      }
+      return Violation(invariant: 17, detail: "event \(event.sequence): a position changes hands in an open step")
+    }
   }
 
   /// Whether the trade with this sequence number may give its maker a better price than it asked for. Only a forced sale

@@ -114,7 +114,7 @@ extension Model {
     guard let instrument = state.instruments[id], let terms = Terms(id) else { throw Rejection(.unknownInstrument) }
     guard tradesFreely(id) else { throw Rejection(.instrumentNotOpen) }
     guard let value = state.values[id], let age = priceAge(id) else { throw Rejection(.noMark) }
-    guard age <= 3 * Self.second else { throw Rejection(.stalePrice) }
+    guard age <= 3 * Self.second, mayChangeHands(id) else { throw Rejection(.stalePrice) }
     let position = state.position(giver, id)
     let (held, lots) = (position.quantity, abs(moved.quantity))
     guard held.signum() == moved.quantity.signum(), lots <= abs(held), lots % instrument.lot == 0 || lots == abs(held)

@@ -153,7 +153,8 @@ extension Model {
   /// PHASE-3.
   mutating func endAuctions() {
     for id in auctionsInOrder {
-      guard let auction = state.auctions[id], auction.until <= state.timestamp, isFresh(id), !isHalted(id.underlying)
+      guard let auction = state.auctions[id], auction.until <= state.timestamp, isFresh(id), mayChangeHands(id),
+        !isHalted(id.underlying)
       else { continue }
       for _ in 0..<8 {
         dropUnable(id)

@@ -1,4 +1,4 @@
-// How far an expiry's forward may move against its index: BASIS-1 to BASIS-3.
+// How far an expiry's forward may move against its index: BASIS-1 and BASIS-3.
 
 import Clearing
 import Primitives
@@ -17,7 +17,7 @@ public enum BasisCase: CaseIterable, Sendable {
   case waited, late, startedAtZero
   /// BASIS-1: the basis moved as far as it may, or held still because the index moved or the forward was repeated.
   case trailed, heldForIndex, heldForRepeat
-  /// BASIS-2: a forward did not bear out a gap of its index, or a gap stopped short at a forward that was there before.
+  /// Version 6 only: a forward did not bear out a gap of its index, or a gap stopped short at a forward that was there before.
   case contradicted, stoppedShort
   /// BASIS-3: a basis was too large for the time until the settlement window.
   case converged
@@ -60,7 +60,8 @@ extension Model {
     var feed = reported
     if isInDoubt(latest) { feed.confidence = min(feed.confidence, latest.confidence) }
     var isContradicted = false
-    if let kept, abs(forward - reported.price) > 2_000, abs(index - kept.index) - 1_000 > kept.index / 25,
+    if !protocolRules.forwardsFollowGaps, let kept, abs(forward - reported.price) > 2_000,
+      abs(index - kept.index) - 1_000 > kept.index / 25,
       abs(reported.price - kept.reported) < abs(reported.price - (kept.reported + forward - kept.forward))
     {
       isContradicted =

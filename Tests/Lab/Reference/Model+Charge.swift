@@ -25,7 +25,13 @@ extension Model {
     return abs(index.price - then.price) > then.price / 200
   }
 
-  /// Whether a trade enters its step at its own price rather than the mark.
+  /// Rule 19: no leg lags behind its index, or has moved in a step that is still open.
+  func mayChangeHands(_ id: InstrumentID) -> Bool {
+    guard protocolRules.tradesOnlyOnUsablePrices, countsGaps else { return true }
+    return legs(id).allSatisfy { !lagsIndex($0.instrument) && state.firmMarks[$0.instrument] == nil }
+  }
+
+  /// Whether a trade of version 6 enters its step at its own price rather than the mark.
   func countsPrice(_ id: InstrumentID) -> Bool {
     countsGaps && (priceAge(id) ?? .max > 3 * Self.second || lagsIndex(id))
   }
@@ -60,7 +66,7 @@ extension Model {
   mutating func countInStep(
     _ id: InstrumentID, _ lots: Quantity, at perLot: Amount, buyer: AccountID, seller: AccountID
   ) {
-    guard isStepOpen(id) else { return }
+    guard !protocolRules.tradesOnlyOnUsablePrices, isStepOpen(id) else { return }
     let gain = Int128(lots) * (firmMark(id) - (countsPrice(id) ? Int128(perLot) : mark(id)))
     state.tradingGains[buyer, default: [:]][id.series, default: 0] += gain
     state.tradingGains[seller, default: [:]][id.series, default: 0] -= gain

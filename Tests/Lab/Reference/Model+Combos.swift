@@ -312,7 +312,7 @@ extension Model {
     let ids = state.combos.keys.sorted()
     for place in ids.indices {
       let id = ids[(place + 27 * Int(state.height)) % ids.count]
-      guard let age = priceAge(id), age <= 3 * Self.second else { continue }
+      guard let age = priceAge(id), age <= 3 * Self.second, mayChangeHands(id) else { continue }
       for side in [Side.buy, .sell] {
         while left > 0, sweep(id, side, &left) {}
       }

@@ -18,20 +18,22 @@ extension Model {
     }
     guard done.account == old.account, done.amount == old.amount else { return .duplicateReference }
     guard (0...limit).contains(new.amount) else { return .badAmount }
-    if old == new || old.amount == 0 && new.amount == 0 { return .badTerms }
+    let waits = state.waitingDeposits[correction.reference] != nil
+    if !waits, old == new || old.amount == 0 && new.amount == 0 { return .badTerms }
     if isReserved(new.account) { return .unknownAccount }
     for (account, change) in differences(of: correction) where !hasRoom(change < 0 ? SystemAccount.fees.id : account) {
       return .badAmount
     }
-    let deposited = state.deposited + Int128(new.amount - old.amount)
+    let change = new.amount - (waits ? 0 : old.amount)
+    let deposited = state.deposited + Int128(change)
     if deposited > Int128(limit) { return .badAmount }
-    return new.amount < old.amount && deposited < state.withdrawn ? .notHeld : nil
+    return change < 0 && deposited < state.withdrawn ? .notHeld : nil
   }
 
-  /// The wrong account comes first.
+  /// The wrong account comes first. It gives nothing back if its deposit still waits.
   private func differences(of correction: BookingCorrection) -> [(account: AccountID, change: Amount)] {
     let (old, new) = (correction.booked, correction.corrected)
-    var changes = [old.account: -old.amount]
+    var changes = [old.account: state.waitingDeposits[correction.reference] == nil ? -old.amount : 0]
     changes[new.account, default: 0] += new.amount
     return changes.filter { $0.value != 0 }.sorted { $0.value < $1.value }.map { ($0.key, $0.value) }
   }
@@ -51,7 +53,9 @@ extension Model {
 
   private mutating func correct(_ correction: BookingCorrection) {
     let reference = correction.reference
-    for (account, change) in differences(of: correction) {
+    let changes = differences(of: correction)
+    stopDeposit(reference)
+    for (account, change) in changes {
       if state.accounts[account] == nil { state.open(account) }
       if change < 0 { prepare(account, toPay: -change) }
       state.move(change, from: SystemAccount.external.id, to: account)
@@ -78,7 +82,7 @@ extension Model {
 
   /// What the account could withdraw of it before any margin raise or add-on, halved until the solvency check permits it.
   private mutating func payablePart(of amount: Amount, by account: AccountID) -> Amount {
-    guard mayPayOut(portfolio(account)), !owesWaterfall(account) else { return 0 }
+    guard protocolRules.correctsAtLastMarks || mayPayOut(portfolio(account)), !owesWaterfall(account) else { return 0 }
     var part = Amount(
       max(0, min(Int128(amount), Int128(state.cash(account)), requirement(portfolio(account)).baseExcess)))
     while part > 0 {
@@ -103,7 +107,7 @@ extension Model {
   /// In the first block of each second.
   mutating func collectPayoutDebts(since before: Timestamp) {
     guard currentRound > Round(max(0, before - genesis.time) / Self.second) else { return }
-    for (account, debt) in state.payoutDebts.sorted(by: { $0.key < $1.key }) {
+    for (account, debt) in state.payoutDebts.sorted(by: { $0.key < $1.key }) where mayPayOut(portfolio(account)) {
       lend(-payablePart(of: debt, by: account), to: account)
     }
   }

@@ -354,7 +354,8 @@ extension Model {
     guard value(of: order.instrument) != nil, let age = priceAge(order.instrument) else { throw Rejection(.noMark) }
     let before = portfolio(order.account)
     let isReducing = isExit || stillClosable(order.side, order.instrument, before) >= order.quantity
-    guard age <= (isReducing ? 10 : 3) * Self.second else { throw Rejection(.stalePrice) }
+    let mayBeOld = isReducing && !protocolRules.tradesOnlyOnUsablePrices
+    guard age <= (mayBeOld ? 10 : 3) * Self.second else { throw Rejection(.stalePrice) }
     if order.reduceOnly || isRestricted(order.instrument.underlying)
       || state.instruments[order.instrument]?.state == .reduceOnly, !isReducing
     {

@@ -14,7 +14,7 @@ extension Model {
     for leg in first.legs {
       guard tradesFreely(leg.instrument) else { throw Rejection(.instrumentNotOpen) }
       guard state.values[leg.instrument] != nil, let age = priceAge(leg.instrument) else { throw Rejection(.noMark) }
-      guard age <= 3 * Self.second else { throw Rejection(.stalePrice) }
+      guard age <= 3 * Self.second, mayChangeHands(leg.instrument) else { throw Rejection(.stalePrice) }
     }
     let parties: [AccountID] = [taker] + uses.map(\.quote.maker)
     let formerPortfolios = parties.map { portfolio($0) }

@@ -184,6 +184,9 @@ extension Model {
       throw Rejection(.wouldCross)
     }
     guard isWithinLimit(order) else { throw Rejection(.outsideBand) }
+    if !isAuction, !mayChangeHands(id), passivePrice(order.price, order.side, id) != order.price {
+      throw Rejection(.stalePrice)
+    }
     if isExit, order.timeInForce == .ioc || order.timeInForce == .fok { return }
     let mine = portfolio(account)
     guard mine.orders.count < 20_000 else { throw Rejection(.limitReached) }
@@ -243,7 +246,8 @@ extension Model {
     guard amend.quantity > 0, amend.quantity <= Self.maxQuantity, amend.quantity % instrument.lot == 0 else {
       throw Rejection(.badQuantity)
     }
-    if amend.price == old.price, amend.quantity <= old.remaining {
+    let price = amend.price ?? old.price
+    if price == old.price, amend.quantity <= old.remaining {
       shrink(old, to: amend.quantity)
       return report(old, amend.quantity, .open, place)
     }
@@ -251,7 +255,7 @@ extension Model {
     state.orders[old.id] = nil
     emitBook(old)
     let order = PlaceOrder(
-      instrument: old.instrument, side: old.side, quantity: amend.quantity, price: amend.price,
+      instrument: old.instrument, side: old.side, quantity: amend.quantity, price: price,
       timeInForce: old.timeInForce, goodTill: old.goodTill ?? .max, postOnly: old.postOnly,
       slides: old.slides, reduceOnly: old.reduceOnly, selfTrade: old.selfTrade, clientID: old.clientID,
       label: old.label, display: min(old.display, amend.quantity))
@@ -300,6 +304,9 @@ extension Model {
   // MARK: Cancel
 
   mutating func cancel(_ selector: CancelSelector, _ place: UInt16, _ account: AccountID) throws(Rejection) {
+    let named = selector
+    var selector = selector
+    if case .resting(let scope) = named { selector = scope.withTriggers }
     if case .instrument(let id) = selector, state.instruments[id] == nil { throw Rejection(.unknownInstrument) }
     func isMeant(_ id: OrderID, _ instrument: InstrumentID, _ side: Side, _ client: UInt64?, _ label: UInt32) -> Bool {
       switch selector {
@@ -314,6 +321,7 @@ extension Model {
       case .all: true
       case .quotes: state.orders[id]?.isQuote ?? false
       case .triggers: state.triggers[id] != nil
+      case .resting: false
       }
     }
     let orders = state.ordersOf(account).filter { isMeant($0.id, $0.instrument, $0.side, $0.clientID, $0.label) }
@@ -321,7 +329,7 @@ extension Model {
       let order = $0.value.order
       return $0.value.account == account && isMeant($0.key, order.instrument, order.side, order.clientID, order.label)
     }
-    let chosen = (orders.map(\.id) + triggers.keys).sorted()
+    let chosen = (orders.map(\.id) + (named == selector ? Array(triggers.keys) : [])).sorted()
     switch selector {
     case .order, .client: if chosen.isEmpty { throw Rejection(.unknownOrder) }
     default: break

@@ -106,6 +106,7 @@ extension Model {
       return party.fills.allSatisfy { fill in
         var with = portfolio(party.id)
         with.orders.append(fill)
+        if protocolRules.tradesOnlyOnUsablePrices { return excess(with) >= gain }
         let closes = party.fills.count == 1 && fill.remaining <= closable(fill)
         return excess(with) >= gain || (closes && isCoveredWithoutOrders(fill))
       }
@@ -117,7 +118,7 @@ extension Model {
     guard fill.map({ party.fills.count == 1 && !isCombo($0.instrument) }) ?? (party.role == .uncovered) else {
       return code
     }
-    if let fill, countsPrice(fill.instrument) {
+    if let fill, !protocolRules.tradesOnlyOnUsablePrices, countsPrice(fill.instrument) {
       guard cost(fill) + edge(fill) <= max(0, stepEquity(party.id)) else { return code }
       gain += edge(fill)
     }

@@ -171,7 +171,7 @@ extension Model {
   }
 
   func hasFiringPrice(_ instrument: InstrumentID) -> Bool {
-    guard let age = priceAge(instrument) else { return false }
+    guard let age = priceAge(instrument), mayChangeHands(instrument) else { return false }
     return age <= 3 * Self.second && state.graces[underlying(instrument)] ?? .min <= state.timestamp
   }
 

@@ -182,7 +182,7 @@ package struct State: Sendable {
   var tearUps: [AccountID: [UnderlyingID: TearUps]] = [:]
   var backlog: Backlog?
   package var bonds: [AccountID: Amount] = [:]
-  /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.
+  /// CHARGE-1: the last usable mark of what has moved since, and what trades of version 6 have gained against it.
   var firmMarks: [InstrumentID: Int128] = [:]
   var tradingGains: [AccountID: [Series: Int128]] = [:]
   /// CHARGE-6: by the step that they wait for, the account, and the underlying in which they arose.
@@ -200,6 +200,9 @@ package struct State: Sendable {
   package var cooldowns: [InstrumentID: Timestamp] = [:]
   /// OUTFLOW-1: what was used of the shared allowance after the last withdrawal that did not wait, and when that was.
   var instantOutflow: (used: Int128, time: Timestamp) = (0, 0)
+  /// CUSTODY-13: the same for the lone custodian's deposits, and those that wait.
+  var instantDeposits: (used: Int128, time: Timestamp) = (0, 0)
+  package var waitingDeposits: [Digest: PendingDeposit] = [:]
 
   var accounts: [AccountID: Account] = [:]
   package var positions: [AccountID: [InstrumentID: Position]] = [:]

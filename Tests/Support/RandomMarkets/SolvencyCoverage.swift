@@ -5,7 +5,7 @@ import Primitives
 import Reference
 
 public enum SolvencyCase: CaseIterable, Sendable {
-  case tradeInOpenStep, turnInOpenStep, feeOrRecovery, cure, tearUp, charge, orderBeyondAllowance
+  case tradeBesideOpenStep, turnInOpenStep, feeOrRecovery, cure, tearUp, charge, orderBeyondAllowance
 
   static func all(from before: Model, to model: Model) -> [SolvencyCase] {
     var found: [SolvencyCase] = []
@@ -19,7 +19,7 @@ public enum SolvencyCase: CaseIterable, Sendable {
         if turn.stage == .backstop { found.append(.cure) }
         if turn.stage == .tearUp { found.append(.tearUp) }
       case .trade(let trade):
-        if !model.hasFreshPrice(trade.instrument), model.openGain(trade.taker) != 0 { found.append(.tradeInOpenStep) }
+        if model.openGain(trade.taker) != 0 || model.openGain(trade.maker) != 0 { found.append(.tradeBesideOpenStep) }
       case .transfer(let from, let to, _):
         if from == seller, to == SystemAccount.insurance.id { found.append(.feeOrRecovery) }
       case .waterfall(_, 7, _, _): found.append(.charge)

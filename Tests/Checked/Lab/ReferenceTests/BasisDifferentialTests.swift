@@ -10,9 +10,9 @@ import TestSupport
 import Testing
 
 @Suite struct BasisDifferentialTests {
-  @Test func `BASIS-1 to BASIS-3: both bound the same forwards`() throws {
+  @Test func `BASIS-1, BASIS-3: both bound the same forwards`() throws {
     var report = Differential.Report()
-    var missing = BasisCase.allCases.filter { $0 != .stoppedShort }
+    var missing = BasisCase.allCases.filter { $0 != .stoppedShort && $0 != .contradicted }
     // Some cases are rare, so the run goes on for a while if one is missing.
     for seed in stride(from: 501 as UInt64, to: 900, by: 2)
     where seed < 500 + TestVolume.choose(quick: 8, full: 200) || !missing.isEmpty {
@@ -29,7 +29,8 @@ import Testing
   }
 
   /// The forwards of a random market stay near their index. Here each feed gaps by itself, and the index is sometimes disputed.
-  @Test func `BASIS-1, BASIS-2: both treat alike an index and a forward that gap apart`() throws {
+  @Test(arguments: Model.oldestVersion...newestProtocolVersion)
+  func `BASIS-1: both treat alike an index and a forward that gap apart`(version: ProtocolVersion) throws {
     func key(_ number: UInt64) -> PublicKey { PublicKey(words: (1, 0, 0, number)) }
     let start: Timestamp = 1_767_600_000 * Duration64.second
     let (expiry, chain) = (start + 96 * Duration64.hour, Digest(words: (1, 2, 3, 4)))
@@ -38,7 +39,8 @@ import Testing
       network: "test", time: start, clockRate: 1, underlyings: [UnderlyingTerms(symbol: "BTC")],
       listings: [Listing(instrument: future, tick: 1_000, lot: 1)], custodian: key(2), listingAuthority: key(1),
       validators: (100..<104).map(key), accounts: [], liquidation: .off, trading: TradingRules())
-    var (engine, model) = (ClearingHouse(genesis: genesis, chain: chain), Model(genesis: genesis, chain: chain))
+    var engine = ClearingHouse(genesis: genesis, chain: chain, version: version)
+    var model = Model(genesis: genesis, chain: chain, version: version)
     var (result, random) = (BlockResult(), SeededRandom(seed: 1))
     engine.sealGenesis(into: &result.changes)
     var (time, index, forward): (Timestamp, Price, Price) = (start, 100_000_000_000, 100_000_000_000)
@@ -65,6 +67,9 @@ import Testing
       let difference = model.difference(outcomes, from: result) ?? model.difference(from: &engine)
       try #require(difference == nil, "block \(height)")
     }
-    #expect(model.basisCases[.contradicted] != nil && model.basisCases[.stoppedShort] != nil)
+    #expect(model.basisCases[.heldForIndex] != nil)
+    for earlierCase in [BasisCase.contradicted, .stoppedShort] {
+      #expect((model.basisCases[earlierCase] != nil) == (version == 6))
+    }
   }
 }

@@ -41,11 +41,12 @@ struct ChargeChecker {
     var gains = holdings.mapValues { $0.lots.reduce(0) { $0 + $1.value * (last[$1.key] - first[$1.key]) } }
     for event in events {
       if case .waterfall = event.kind { break }
-      // A sealed batch or an auction trades before the prices. If the old ones are stale, its own price counts (CHARGE-1).
+      // A sealed batch or an auction trades before the prices. Before version 7, its own price counted if the old ones were stale.
       guard case .trade(let trade) = event.kind else { continue }
       let (series, lots) = (trade.instrument, trade.takerSide.sign * trade.quantity)
       for (account, lots) in [(trade.taker, lots), (trade.maker, -lots)] {
-        let cost = min(lots * first[series], lots * (trade.price / Limits.pricePerLot))
+        var cost = lots * first[series]
+        if !old.rules.tradesOnlyOnUsablePrices { cost = min(cost, lots * (trade.price / Limits.pricePerLot)) }
         gains[account, default: 0] += lots * last[series] - cost
       }
     }
