@@ -72,6 +72,16 @@ import Testing
     #expect(Run(try #require(Plan("7y8." + moves))).breaches == [])
   }
 
+  /// A disputed BTC index shows a fall by half, which gives Alice's puts a gain. While ETH is 5 s old, she tries to sell her ETH
+  /// futures to Bob for a tenth of their price. Then both prices return.
+  @Test func `rule 19: a gain at a wrong price pays for no sale at an old one`() throws {
+    let run = Run(
+      try #require(Plan("0.7w4n8qo.b34eugnnr4.2rrvthnxtz.6ki3faj9xfcz.7k7exqt0w1hvlo4l4x.13zs3k.1")), isNarrated: true)
+    #expect(run.transcript.contains { $0.contains("(reported -50 % off) (doubt)") && $0.contains("(silence)") })
+    #expect(run.transcript.filter { $0.contains("is refused") } == ["    action 1 is refused: stalePrice"])
+    #expect(run.breaches == [])
+  }
+
   @Test func theHouseKeepsItsPromises() throws {
     var search = Search(seed: 2)
     let finding = search.first(within: 120)
@@ -82,7 +92,7 @@ import Testing
   }
 
   @Test func `WATCH-4: the promises hold while margin calls wait`() {
-    var search = Search(seed: 2, drawsWorkLimits: true)
+    var search = Search(seed: 2, drawsWorkLimits: true, hasNewTerms: true)
     #expect(search.first(within: 120)?.description == nil)
     #expect(search.niches > 50)
   }

@@ -68,7 +68,7 @@ let start = ContinuousClock.now
 // The tests of the mutants search with the standard limits, so a seed that is found here has to do the same.
 let hasMutant = Mutant.allCases.contains(where: Mutant.has)
 var searches = (promises.map { [$0] } ?? Promises.allCases).map {
-  Search(seed: seed, promises: $0, drawsWorkLimits: !hasMutant)
+  Search(seed: seed, promises: $0, drawsWorkLimits: !hasMutant, hasNewTerms: !hasMutant)
 }
 var played = 0
 var (found, elapsed) = (0, 0)

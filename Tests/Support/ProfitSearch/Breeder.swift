@@ -21,7 +21,7 @@ struct Breeder: PlanBreeder {
     self.drawsWorkLimits = drawsWorkLimits
   }
 
-  var traits: [Plan.Trait] { drawsWorkLimits ? Plan.Trait.allCases : Plan.Trait.ofMarkets }
+  var traits: [Plan.Trait] { Plan.Trait.ofMarkets + (drawsWorkLimits ? [.smallWorkLimits] : []) }
 
   mutating func fresh() -> Plan {
     var plan = Plan(traits: UInt32(below(1 << traits.count) & below(1 << traits.count)))

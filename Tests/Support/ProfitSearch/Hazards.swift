@@ -109,7 +109,7 @@ struct Hazards {
       zip(holdings[$0].lots, holdings[debtor].lots).contains { $0.signum() * $1.signum() < 0 }
     }
     card.note(
-      .hiddenDebt, about: winner, 0, holdings[debtor].held.contains { prices.isTrusted[$0] }, value: debt,
+      .hiddenDebt, about: winner, 0, holdings[debtor].held.contains { prices.isUsable[$0] }, value: debt,
       of: usd(500_000))
   }
 

@@ -95,11 +95,11 @@ struct Intent {
     switch tag {
     case .place: return send(.place(styled(order(size))))
     case .cancel: return send(.cancel(gene.pick(.variant, [.all, .instrument(id), .side(side), .quotes, .triggers])))
-    case .amend, .amendToTotal:
+    case .amend, .amendToTotal, .amendNamed:
       let resting = orders(of: actor)
       let number = (resting.first { $0.instrument == id } ?? resting.first)?.id ?? 0
       if tag == .amendToTotal { return send(.amend(AmendOrder(order: .order(number), total: size, price: price))) }
-      return send(.amend(AmendOrder(order: .order(number), quantity: size, price: price)))
+      return send(.amend(AmendOrder(order: .order(number), quantity: size, price: tag == .amendNamed ? nil : price)))
     case .quote:
       let (bid, ask) = side == .buy ? (size, 0) : (0, size)
       return send(.quote([Quote(instrument: id, bidPrice: price, bidQuantity: bid, askPrice: price, askQuantity: ask)]))

@@ -64,9 +64,11 @@ public struct Plan: Equatable, Sendable, LosslessStringConvertible {
     case skewedSmiles, coinsMoveTogether, delayedWithdrawals, pairedStrikes
     /// A block reviews only one account by its cover, so that margin calls wait as they do in a large house (WATCH-3).
     case smallWorkLimits
+    /// The risk terms that a new network gets, whose margin for calendar spreads is lower than that of an upgraded one.
+    case newTerms
 
-    /// Those that describe a market that a network can have.
-    static let ofMarkets: [Trait] = allCases.filter { $0 != smallWorkLimits }
+    /// Those that a breeder draws in every search.
+    static let ofMarkets: [Trait] = allCases.filter { $0 != smallWorkLimits && $0 != newTerms }
   }
 
   var traits: UInt32 = 0

@@ -41,6 +41,7 @@ struct PricePath {
       followingCount = [2, 4, 7, 12][gene[.slide] / 4 % 4]
     }
     if gene[.surfaces] > 0 { switchSurfaces(of: venue) }
+    if gene[.twist] % 8 == 7 { showWrongPrice() }
   }
 
   var rounds: [PriceRound] {
@@ -113,6 +114,16 @@ struct PricePath {
     case 6: first.volatilityChange += 2_000_000
     default: break
     }
+  }
+
+  /// In place of all else: one round in which a disputed price shows a gain that is not there, while the other underlying's price
+  /// is old, disputed too, or sound. The genes that follow act on those prices, and the next round corrects them.
+  private mutating func showWrongPrice() {
+    first = PriceRound(seconds: 5)
+    first.errors[underlying] = -sign * gene.pick(.size, [350_000, 500_000, 100_000, 20_000])
+    first.faults[underlying] = .doubt
+    first.faults[1 - underlying] = gene.pick(.other, [.silence, .doubt, nil])
+    followingCount = 0
   }
 
   /// One forward moves in place of the index, so an aimed move looks at its expiry alone.

@@ -20,8 +20,6 @@ final class Prices {
   private(set) var marks: [Amount] = []
   /// Fresh, not in doubt, and not behind a move of the index, or settled.
   private(set) var isUsable: [Bool] = []
-  /// The same, except that having settled is not enough.
-  private(set) var isTrusted: [Bool] = []
   private(set) var isInGrace: [Bool] = []
   /// Whether the risk manager's raise is in force in some underlying.
   let isRaised: Bool
@@ -73,18 +71,10 @@ final class Prices {
       marks.append(settlement > 0 ? Self.value(of: contract, at: settlement) : mark)
       isUsable.append(settlement > 0 || isTraded)
       if contract.kind == .future, settlement == 0 {
-        let isFed = feedLog.isFresh(Venue.expiry(of: number), at: time)
-        if !isFed || isContradicted(number, reported: venue.forward(of: number)) { areAllFed = false }
+        areAllFed = areAllFed && feedLog.isFresh(Venue.expiry(of: number), at: time)
       }
-      isTrusted.append(isTraded)
       isInGrace.append(hasGrace)
     }
-  }
-
-  /// Whether the house doubts a forward that the validators agree on, because it has not made its index's gap (BASIS-2).
-  private func isContradicted(_ future: Int, reported: Price) -> Bool {
-    guard let feed = feeds[FeedKey(contracts[future].underlying, contracts[future].expiry)] else { return false }
-    return !origin(of: future).isCarried && feed.isInDoubt && feed.price != reported
   }
 
   func equity(_ holdings: Holdings) -> Amount { holdings.equity(at: marks) }

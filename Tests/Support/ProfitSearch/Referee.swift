@@ -249,7 +249,7 @@ struct Referee {
     guard let party = Party(account), let contract = prices.contracts.firstIndex(of: id) else { return }
     steps.noteFirstEquity(of: party, holdings[party])
     change.buy(party, lots, of: contract, at: price, fee: fee, prices)
-    steps.trade(party, lots, of: contract, at: price, prices)
+    steps.trade(party, lots, of: contract, prices, card)
   }
 
   /// A payment of the waterfall is no part of the change that surrounds it.
@@ -289,6 +289,7 @@ struct Referee {
           steps.hasPaid(party) && change.forced != nil && prices.uncoveredLoss(Holdings(of: party, in: venue)) <= 0
         change.checkCover(
           of: party, isCollateralised: venue.isCollateralised(party) && !awaitsCure, isRepaid: isRepaid, prices, card)
+        steps.checkFirmEquity(of: party, in: change, prices, card)
         continue
       }
       let unsure = steps.unsureGain(of: party, change.before[party], prices)
@@ -386,13 +387,13 @@ struct Referee {
 
   /// Promise 2.
   private mutating func step(to next: Prices, _ venue: Venue) {
-    steps.endSteps(at: next, holdings, card)
+    steps.endSteps(at: next, holdings)
     let returning = carry.step(from: prices, to: next, card)
     for party in Party.all {
       let (own, record) = (holdings[party], defaults[party])
       let (was, now) = (prices.equity(own), next.equity(own))
       // A gain at a price that is not usable makes no debt smaller.
-      let worth = min(now, steps.equity(of: party, own))
+      let worth = min(now, steps.firmEquity(own))
       defaults[party].debt = max(record.debt, record.paidByOthers - worth - record.closingCost)
       guard own.grossLots > 0, wasPriced[party], was >= 0, prices.areUsable(for: own), next.areUsable(for: own),
         own.held.allSatisfy({
@@ -411,7 +412,7 @@ struct Referee {
       let tolerance = own.grossLots + prices.fadedHedge(of: own, to: next)
       let basisRisk = prices.basisRisk(of: own, outside: returning, to: next)
       if basisRisk > 0 { card.note(.basis, about: party, 0, own.held.count > 1, value: was - now, of: was) }
-      guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
+      guard now < -tolerance, steps.firmEquity(own) < 0 else { continue }
       let detail = "the equity of \(party) went from \(dollars(was)) to \(dollars(now))"
       if isReturning || prices.awaitsSmile(own) {
         let isCollateralised = venue.isCollateralised(party)

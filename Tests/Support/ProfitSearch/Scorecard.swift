@@ -12,7 +12,7 @@ public struct Breach: Equatable, Sendable {
 
 final class Scorecard {
   enum Measure: Int {
-    case profit, cover, ordinaryStep, charge, unusableGain, exposure, defaultCost, saleCost, tearUp, standingOrder
+    case profit, cover, ordinaryStep, charge, openGain, exposure, defaultCost, saleCost, tearUp, standingOrder
     case hedge, uncoveredHedge, counterparty, restingOrder, hiddenDebt, liquidation, outcome
     case harm, basis, jointExposure, fullAllowance, riskless, sleeper, recovery, otherMoney, protection, pendingSmile,
       narrowing

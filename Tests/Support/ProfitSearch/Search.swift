@@ -76,6 +76,7 @@ public struct Search {
   private typealias Elite = (plan: Plan, value: Int64, subject: Party?)
 
   private let promises: Promises
+  private let hasNewTerms: Bool
   private var breeder: any PlanBreeder
   private var repeater: Repeater = Repeater()
   private var elites: [Scorecard.Niche: Elite] = [:]
@@ -87,9 +88,12 @@ public struct Search {
   private var kinds: Set<String> = []
   private var losses: [Narrowing: LargestLoss] = [:]
 
-  /// - Parameter drawsWorkLimits: Whether about half of the markets have the smallest limit on a block's reviews.
-  public init(seed: UInt64, promises: Promises = .all, drawsWorkLimits: Bool = false) {
+  /// - Parameters:
+  ///   - drawsWorkLimits: Whether about half of the markets have the smallest limit on a block's reviews.
+  ///   - hasNewTerms: Whether all markets have the risk terms of a new network, which ask for the least margin.
+  public init(seed: UInt64, promises: Promises = .all, drawsWorkLimits: Bool = false, hasNewTerms: Bool = false) {
     self.promises = promises
+    self.hasNewTerms = hasNewTerms
     breeder = promises == .outcomes ? EpisodeBreeder(seed: seed) : Breeder(seed: seed, drawsWorkLimits: drawsWorkLimits)
   }
 
@@ -131,6 +135,7 @@ public struct Search {
     let chosen = breeder.below(breeder.freshOneIn) == 0 ? nil : elite()
     breeder.subject = chosen?.subject
     var parent = chosen?.plan ?? breeder.fresh()
+    if hasNewTerms { parent.traits |= 1 << Plan.Trait.newTerms.rawValue }
     if breeder.below(4) == 0 { parent.traits ^= 1 << breeder.pick(breeder.traits).rawValue }
     let open = breeder.pick([0, 0, 0, 1, 1, 2, 3, parent.genes.count])
     let start = promises.begin(parent.prefix(max(0, parent.genes.count - open)))

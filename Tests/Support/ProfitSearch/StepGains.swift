@@ -5,8 +5,6 @@ import Primitives
 
 struct StepGains {
   private struct Account {
-    /// By contract: what trades at unusable prices have gained against the last usable mark.
-    var traded: [Amount]
     /// By underlying, in the steps that the latest prices ended.
     var gains: [Amount] = [0, 0]
     /// While a debtor lacks a price, its step goes on. These are its unpaid debt, and the gains that such debts may claim.
@@ -16,7 +14,6 @@ struct StepGains {
     var firstEquity: Amount?
     var paid: Amount = 0
     var hasTraded: [Bool] = [false, false]
-    var hasTradedInStep: Bool = false
     var isExhausted: Bool = false
 
     var net: Amount { max(0, gains[0] + gains[1]) }
@@ -32,54 +29,62 @@ struct StepGains {
 
   init(_ prices: Prices) {
     usableMarks = prices.marks
-    accounts = Array(forEachParty: Account(traded: prices.marks.map { _ in 0 }))
+    accounts = Array(forEachParty: Account())
   }
 
-  mutating func trade(_ party: Party, _ lots: Quantity, of contract: Int, at price: Price, _ prices: Prices) {
+  /// Rule 19: nothing changes hands in an open step, so the positions alone tell who has gained in it.
+  mutating func trade(_ party: Party, _ lots: Quantity, of contract: Int, _ prices: Prices, _ card: Scorecard) {
     accounts[party].hasTraded[Int(prices.contracts[contract].underlying)] = true
     guard !prices.isUsable[contract] else { return }
-    let paid = prices.isTrusted[contract] ? prices.marks[contract] : price / Limits.pricePerLot
-    accounts[party].traded[contract] += lots * (usableMarks[contract] - paid)
+    card.breach(
+      "3: a position changes hands without a usable price",
+      "\(party) got \(lots) lots of \(name(prices.contracts[contract]))")
   }
 
-  mutating func endSteps(at prices: Prices, _ holdings: [Holdings], _ card: Scorecard) {
+  mutating func endSteps(at prices: Prices, _ holdings: [Holdings]) {
     for party in Party.all {
       (accounts[party].gains, accounts[party].paid, accounts[party].firstEquity) = ([0, 0], 0, nil)
-      (accounts[party].hasTradedInStep, accounts[party].isExhausted) = (false, false)
+      accounts[party].isExhausted = false
     }
-    let debt = holdings.reduce(0) { $0 + max(0, -prices.equity($1)) }
     for contract in usableMarks.indices where prices.isUsable[contract] {
       for party in Party.all {
-        let traded = accounts[party].traded[contract]
-        let gain = holdings[party].lots[contract] * (prices.marks[contract] - usableMarks[contract]) + traded
+        let gain = holdings[party].lots[contract] * (prices.marks[contract] - usableMarks[contract])
         if gain != 0 { accounts[party].gains[Int(prices.contracts[contract].underlying)] += gain }
-        guard traded != 0 else { continue }
-        (accounts[party].traded[contract], accounts[party].hasTradedInStep) = (0, true)
-        card.note(.unusableGain, about: party, 0, gain > 0, traded > 0, debt > 0, value: abs(traded), of: usd(500_000))
       }
       usableMarks[contract] = prices.marks[contract]
     }
   }
 
   /// Without the gains and losses of steps that have not ended.
-  func equity(of party: Party, _ holdings: Holdings) -> Amount {
-    accounts[party].traded.reduce(holdings.equity(at: usableMarks), -)
+  func firmEquity(_ holdings: Holdings) -> Amount { holdings.equity(at: usableMarks) }
+
+  /// Promise 1: a gain that no usable price has confirmed pays for no trade, or the funds would pay once that gain is gone.
+  func checkFirmEquity(of party: Party, in change: Change, _ prices: Prices, _ card: Scorecard) {
+    let (old, new) = (change.before[party], change.after[party])
+    let (was, now) = (firmEquity(old), firmEquity(new))
+    guard old.lots != new.lots, prices.equity(old) > was else { return }
+    card.note(.openGain, about: party, change.means.rawValue, old.held.count > 1, value: was - now, of: was)
+    // Marks are rounded to one unit for each lot.
+    guard now < min(0, was) - new.grossLots else { return }
+    card.breach(
+      "1: a \(change.means) spends an open gain",
+      "the equity of \(party) at the last usable marks went from \(dollars(was)) to \(dollars(now))")
   }
 
   /// Whether all of its debt comes from a step that has yet to end.
   func awaitsStep(_ party: Party, _ holdings: Holdings) -> Bool {
-    equity(of: party, holdings) + accounts[party].hiddenDebt >= 0
+    firmEquity(holdings) + accounts[party].hiddenDebt >= 0
   }
 
   /// Before a trade or a transfer can raise it.
   mutating func noteFirstEquity(of party: Party, _ holdings: Holdings) {
-    if accounts[party].firstEquity == nil { accounts[party].firstEquity = equity(of: party, holdings) }
+    if accounts[party].firstEquity == nil { accounts[party].firstEquity = firmEquity(holdings) }
   }
 
   func hasPaid(_ party: Party) -> Bool { accounts[party].paid > 0 }
 
   func unsureGain(of party: Party, _ holdings: Holdings, _ prices: Prices) -> Amount {
-    max(0, prices.equity(holdings) - equity(of: party, holdings) + accounts[party].liable)
+    max(0, prices.equity(holdings) - firmEquity(holdings) + accounts[party].liable)
   }
 
   /// After a block with prices.
@@ -90,13 +95,12 @@ struct StepGains {
       let account = accounts[party]
       let isOpen =
         !prices.areUsable(for: holdings[party]) || account.hiddenDebt + account.liable > 0
-        || account.traded.contains { $0 != 0 }
       let debt =
-        isOpen ? max(0, account.liable - min(account.firstEquity ?? .max, equity(of: party, holdings[party]))) : 0
+        isOpen ? max(0, account.liable - min(account.firstEquity ?? .max, firmEquity(holdings[party]))) : 0
       accounts[party].hiddenDebt = debt
       total += debt
       guard debt > 0 else { continue }
-      awaited.formUnion(account.traded.indices.filter { holdings[party].lots[$0] | account.traded[$0] != 0 })
+      awaited.formUnion(holdings[party].held)
       card.note(.hiddenDebt, about: party, 1, account.liable > 0, value: debt, of: usd(500_000))
     }
     awaited = awaited.filter { total > 0 && !prices.isUsable[$0] }
@@ -124,7 +128,7 @@ struct StepGains {
         min(account.net, lost.reduce(0) { $0 + account.gains[$1] }) - account.hiddenDebt
       }
       card.note(
-        .charge, about: debtor, min(3, charges.count), isOutsider, paying.hasTradedInStep,
+        .charge, about: debtor, min(3, charges.count), isOutsider,
         paying.gains.contains { $0 < 0 },
         accounts.contains { $0.net > max(0, share($0)) }, value: paying.paid, of: paying.net)
       if paying.paid > paying.limit {

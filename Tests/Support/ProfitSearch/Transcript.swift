@@ -35,7 +35,8 @@ extension PriceRound {
     let prices = venue.indices.indices.map { index in
       let fault = faults[index].map { " (\($0))" } ?? ""
       let outage = venue.lacksSurfaces[index] ? " (no surfaces)" : ""
-      return "\(Venue.underlyings[index].symbol) \(dollars(venue.indices[index]))\(fault)\(outage)"
+      let error = errors[index] == 0 ? "" : " (reported \(errors[index] / 10_000) % off)"
+      return "\(Venue.underlyings[index].symbol) \(dollars(venue.indices[index]))\(error)\(fault)\(outage)"
     }
     let skew = venue.skew == 0 ? "" : ", skew \(venue.skew / 10_000) %"
     let bases = venue.bases.allSatisfy { $0 == 0 } ? "" : ", bases \(venue.bases) ppm"

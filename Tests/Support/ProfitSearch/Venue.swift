@@ -15,6 +15,8 @@ struct PriceRound {
   var moves: [Int64] = [0, 0]
   var volatilityChange: Int64 = 0
   var faults: [Fault?] = [nil, nil]
+  /// By how many ppm each underlying's reported prices are wrong. The next round no longer has that error.
+  var errors: [Int64] = [0, 0]
   /// How far each expiry's forward moves apart from its index, in ppm, by underlying and expiry.
   var basisMoves: [Int64] = [0, 0, 0, 0]
   var skewChange: Int64 = 0
@@ -157,6 +159,7 @@ final class Venue {
         2 * Duration64.second, 3 * Duration64.second
       )
     }
+    if plan.has(.newTerms) { genesis.risk = RiskParameters(forNewNetworkUnder: .newest) }
     if plan.has(.checkedSurfaces) { genesis.risk.surfaceMove = 150_000 }
     if plan.has(.attestedCustody) { genesis.custody = CustodyTerms(sources: ["bank", "chain"]) }
     if plan.has(.delayedWithdrawals) {
@@ -245,10 +248,12 @@ final class Venue {
     bases = zip(bases, round.basisMoves).map { Self.basis($0 + $1) }
     lacksSurfaces = zip(lacksSurfaces, round.lacksSurfaces).map { $1 ?? $0 }
     let smile = smile.volatilities
+    let shown = zip(indices, round.errors).map { $0 + scaled($0, by: $1) / Self.tick * Self.tick }
     let commands = Role.validators.enumerated().map { seat, key in
       var observation = Observation(round: read { $0.round(at: time) }, prices: [], surfaces: [])
       for (contract, future) in contracts.enumerated() where future.kind == .future {
-        let (index, fault) = (indices[Int(future.underlying)], round.faults[Int(future.underlying)])
+        let fault = round.faults[Int(future.underlying)]
+        let index = shown[Int(future.underlying)]
         let isNear = future.expiry == Self.nearExpiry
         if fault == .silence || isNear && fault == .silenceOfNearExpiry { continue }
         let isDisputed = fault == .doubt || isNear && fault == .doubtOfNearExpiry
@@ -260,14 +265,14 @@ final class Venue {
         if lacksSurfaces[Int(future.underlying)] { continue }
         feedLog.reportSurface(of: Self.expiry(of: contract), at: time, isDisputed: isDisputed)
         quotedIndices[Self.expiry(of: contract)] = index
-        let price = forward(of: contract) + dispute
+        let price = forward(of: contract) + index - indices[Int(future.underlying)] + dispute
         observation.surfaces.append(
           SurfaceQuote(underlying: future.underlying, expiry: future.expiry, forward: price, volatilities: smile))
       }
       return Command(role: key, [.observe(observation)])
     }
     for expiry in quotedIndices.indices where feedLog.origin(of: expiry).isCarried {
-      if round.faults[expiry / 2] != .silence { quotedIndices[expiry] = indices[expiry / 2] }
+      if round.faults[expiry / 2] != .silence { quotedIndices[expiry] = shown[expiry / 2] }
     }
     return commands
   }

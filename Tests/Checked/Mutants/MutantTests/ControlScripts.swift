@@ -56,6 +56,19 @@ func cureOnDoubtedPrice() -> String? {
   return market.house.statistics.liquidations == 0 ? nil : "HALT-12: the house closed an account on a doubted price"
 }
 
+/// Version 6 let Alice sell above the firm mark at an old price. That gain must wait for the end of its step.
+func gainOfTradeLeavesStep() -> String? {
+  let market = ScriptedMarket(funds: 100_000, version: 6) { $0.liquidation = LiquidationParameters() }
+  market.place(ScriptedMarket.bob, .sell, 1_000, at: usd(2_500))
+  market.place(ScriptedMarket.alice, .buy, 1_000, at: usd(2_500))
+  market.place(ScriptedMarket.carol, .buy, 1_000, at: usd(12_500))
+  // The option's mark now lags the index.
+  market.publishIndex(usd(110_000))
+  market.place(ScriptedMarket.alice, .sell, 1_000, at: usd(12_500))
+  let withdrawal = market.submit(ScriptedMarket.alice, [.withdraw(amount: usd(105_000), destination: [1])])
+  return withdrawal.errors.first?.code == .stalePrice ? nil : "CHARGE-2: an open gain was withdrawn"
+}
+
 func endlessDoubt() -> String? {
   let market = ScriptedMarket()
   market.appointCarol()

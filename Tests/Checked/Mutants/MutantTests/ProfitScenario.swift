@@ -16,6 +16,7 @@ enum ProfitScenario: Sendable {
     .equityCountsForEachCoin: .search, .fundsKeepRecoveries: .search, .waitingWithdrawalEscapes: .search,
     .graceDelaysCure: .search, .pendingSmileTraded: .search, .withdrawableIgnoresAllowance: .search,
     .surfaceNotCarried: .search, .carriedSurfaceNeedsNoReserve: .search, .carriedOptionTornUpEarly: .search,
+    .closingOnUnusablePrice: .search,
     // A margin raise is in force when a cure meets a bid near the mark.
     .raiseLimitsOffer: .plan("0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l"),
     // A conversion loses one leg to a tear-up, and prices move on.
@@ -26,8 +27,6 @@ enum ProfitScenario: Sendable {
     .bidderUnchecked: .plan("0.70u8.2rrvthnxtz.jef6qfnkzr.8bbnggzton.tn17adx0rgh.7h"),
     // A hedged winner's firm equity is negative while one expiry is in doubt.
     .hiddenDebtForgotten: .plan("0.1f218heyo0.jsfrivrfcctm38.ehogx6vwajyzup.cs2oq0plzpd"),
-    // A hedged trader closes its losing leg while prices are in doubt.
-    .stepForgetsTrades: .plan("0.70u8.2rrvthnxtz.fs8z9xc.3w65qrwd1fv29.egw5tbls.1"),
     // A charge takes the cash that a fully collateralised winner needs.
     .tornHolderUncured: .plan("0.76h2124g.1dz.8feo.hh4tmydybr5"),
   ]

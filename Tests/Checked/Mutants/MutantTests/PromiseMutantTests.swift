@@ -15,6 +15,10 @@ extension MutantTests {
     (
       .equityCountsForEachCoin, "1.74.1gsijpqo00", "4: a fill raises the exposure to a joint move above the allowances"
     ),
+    (
+      .closingOnUnusablePrice, "0.7w4n8qo.b34eugnnr4.2rrvthnxtz.6ki3faj9xfcz.7k7exqt0w1hvlo4l4x.13zs3k.1",
+      "1: a fill spends an open gain"
+    ),
     (.tearUpBeforeBook, "0.8fls.16q.ejte1tqomip", "5: a debtor's tear-up passes over a cheap order"),
     (
       .feeCountsAsGapDebt, "qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o",
