@@ -184,17 +184,38 @@ extension Market {
     #expect(market.debt == 0 && market.cash(dave) < usd(500) && market.fees > fees)
   }
 
-  @Test func `CORRECT-3: without prices nothing is taken until they return`() {
+  @Test(arguments: [6, newestProtocolVersion], [true, false])
+  func `CORRECT-3: an outage or its grace costs a rich account nothing but the correction`(
+    version: ProtocolVersion, hasPriceReturned: Bool
+  ) {
+    let market = Market(Market.genesis(), version: version)
+    market.book(900_000)
+    market.buyFuture()
+    let sale = PlaceOrder(
+      instrument: Market.future(), side: .sell, quantity: 1_000, price: usd(89_000), reduceOnly: true)
+    market.act(dave, .trigger(TriggerOrder(order: sale, source: .mark, condition: .atOrBelow, level: usd(90_000))))
+    market.order(dave, .buy, Market.future(), 1_000, at: 95_000)
+    let cash = market.cash(dave)
+    if hasPriceReturned { market.price(after: 11 * second) } else { market.time += 11 * second }
+    market.correct(correction(from: 900_000, to: 899_990))
+
+    // Version 6 advanced the money instead, and restricted the account until the grace was over.
+    let isSpared = version > 6
+    #expect(market.cash(dave) == cash - (isSpared ? usd(10) : 0) && market.debt == (isSpared ? 0 : usd(10)))
+    #expect(market.house.triggers(of: AccountID(dave)).count == (isSpared ? 1 : 0))
+    #expect(market.house.orderNumbers(of: AccountID(dave)).count == (isSpared ? 1 : 0))
+    market.price()
+    let order = PlaceOrder(instrument: Market.future(), side: .buy, quantity: 1, price: usd(95_000))
+    #expect(market.act(dave, .place(order)).rejection == (isSpared ? nil : .tooEarly))
+  }
+
+  @Test func `CORRECT-3: without prices, a position keeps the margin of its last mark`() throws {
     let market = Market()
     market.book(50_000)
     market.buyFuture()
-    let cash = market.cash(dave)
-    market.time += 10 * second
-    market.correct(correction(from: 50_000, to: 49_000))
-    #expect(market.cash(dave) == cash && market.debt == usd(1_000))
-    // A grace follows the outage.
-    for _ in 0..<market.house.terms.liquidation.grace / second + 2 { market.price() }
-    #expect(market.cash(dave) == cash - usd(1_000) && market.debt == 0)
+    market.time += 11 * second
+    market.correct(correction(from: 50_000, to: 500))
+    #expect(try #require(market.account(dave)).margin.excess == 0 && market.debt > usd(15_000))
   }
 
   @Test func `CORRECT-4: money that was moved away is owed, and the debtor is restricted in that very block`() {

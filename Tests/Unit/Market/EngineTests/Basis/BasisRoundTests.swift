@@ -170,15 +170,6 @@ struct BasisRoundTests: RiskSuite {
     #expect(try marks(venue, indexes: [100_000], forward: 110_000) == [100_000])
   }
 
-  @Test func `BASIS-2: a forward contradicts a gap for a minute, and then the index prevails`() throws {
-    let venue = RiskMarket()
-    venue.bases = [near: 20_000]
-    venue.price(80_000, rounds: 60)
-    #expect(try venue.mark(btc) == usd(100_000) && venue.feed(of: btc).confidence == 0)
-    venue.price(80_000)
-    #expect(try venue.mark(btc) == usd(80_000) && isCurrent(venue))
-  }
-
   // MARK: An expiry's first and last rounds
 
   @Test(arguments: [(false, 105_000), (true, 100_100)] as [(Bool, Int64)])

@@ -54,35 +54,41 @@ struct WrongIndexTests: RiskSuite {
     #expect(venue.held(alice, btc) == 10_000 && venue.market.house.trading.tables.triggers.count == 1)
   }
 
-  /// The marks have trailed a forward for twenty rounds, when the index makes up the difference at once.
-  @Test(arguments: [90_000, 110_000] as [Int64])
-  func `BASIS-2: an index that catches up takes no mark past its forward`(truth: Int64) throws {
-    let venue = RiskMarket()
-    price(venue, index: 100_000, forward: truth, rounds: 20)
-    venue.isReplayed = true
-    price(venue, index: truth, forward: truth)
-    #expect(try venue.mark(btc) == usd(truth) && venue.order(carol, 1, btc) == nil)
-  }
-
-  @Test func `BASIS-2: an index that catches up with marks that have arrived moves none after the minute`() throws {
-    let venue = RiskMarket()
-    price(venue, index: 100_000, forward: 95_000, rounds: 50)
-    price(venue, index: 95_000, forward: 95_000, rounds: 7, every: 9)
-    #expect(try venue.mark(btc) == usd(95_000) && venue.order(carol, 1, btc) == nil)
-  }
-
-  /// The forward is ahead of the index, or behind it, by less than half of the gap.
-  @Test(arguments: [(94_000, 96_000, 95_880), (106_000, 106_500, 108_120)] as [(Int64, Int64, Int64)])
-  func `BASIS-2: a gap that a forward takes part in leaves its basis as it was`(
-    index: Int64, forward: Int64, mark: Int64
+  /// The index truly falls by 5 %, and then by 0.6 % a round, while the feeders repeat their last forward.
+  @Test(arguments: [6, newestProtocolVersion])
+  func `BASIS-1: a forward that is repeated through a crash holds up neither the marks nor a stop`(
+    version: ProtocolVersion
   ) throws {
+    let venue = RiskMarket(version: version)
+    venue.trade(alice, 1_000, btc, with: bob)
+    let sale = PlaceOrder(instrument: btc, side: .sell, quantity: 1_000, price: usd(94_000), reduceOnly: true)
+    #expect(
+      venue.act(alice, .trigger(TriggerOrder(order: sale, source: .mark, condition: .atOrBelow, level: usd(96_000))))
+        == nil)
+    #expect(venue.order(maker, 1_000, btc, at: 94_900) == nil)
+    var index: Int64 = 95_000
+    for _ in 0..<40 {
+      price(venue, index: index, forward: 100_000)
+      #expect(try venue.mark(btc) == usd(version == 6 ? 100_000 : index))
+      index -= index * 6 / 1_000
+    }
+    #expect(venue.held(alice, btc) == (version == 6 ? 1_000 : 0))
+    price(venue, index: index, forward: index)
+    #expect((venue.debt > 0) == (version == 6))
+  }
+
+  /// The forward is ahead of the index, or behind it.
+  @Test(
+    arguments: [(94_000, 96_000, 95_880), (106_000, 106_500, 108_120), (94_000, 102_000, 95_880)]
+      as [(Int64, Int64, Int64)])
+  func `BASIS-1: a gap of the index leaves the basis as it was`(index: Int64, forward: Int64, mark: Int64) throws {
     let venue = RiskMarket()
     price(venue, index: 100_000, forward: 102_000, rounds: 21)
     price(venue, index: index, forward: forward)
     #expect(try abs(venue.mark(btc) - usd(mark)) < usd(1))
   }
 
-  @Test func `BASIS-2: a forward that the marks still trail does not delay a cure if it gaps with the index`() {
+  @Test func `BASIS-1: a forward that the marks still trail does not delay a cure`() {
     let venue = longMarket()
     price(venue, index: 100_000, forward: 112_000)
     price(venue, index: 83_000, forward: 93_000)
@@ -90,10 +96,32 @@ struct WrongIndexTests: RiskSuite {
   }
 
   @Test(arguments: [-2, -1, 1, 2])
-  func `BASIS-2: a crash whose feeds are some rounds apart cures as soon as both show it`(lag: Int) throws {
+  func `BASIS-1: a crash whose feeds are some rounds apart leaves no debt`(lag: Int) throws {
     let venue = longMarket()
     price(venue, index: lag > 0 ? 83_000 : 100_000, forward: lag > 0 ? 100_000 : 83_000, rounds: abs(lag))
     price(venue, index: 83_000, forward: 83_000)
-    #expect(try venue.mark(btc) == usd(83_000) && venue.held(alice, btc) < 10_000 && venue.debt == 0)
+    // A forward that is early has moved the basis by 0.1 % in each of those rounds.
+    #expect(try abs(venue.mark(btc) - usd(83_000)) <= usd(83) * Int64(max(0, -lag)))
+    #expect(venue.held(alice, btc) < 10_000 && venue.debt == 0)
+  }
+
+  // MARK: Version 6, in which a gap needed both feeds
+
+  /// The marks have trailed a forward for twenty rounds, when the index makes up the difference at once.
+  @Test(arguments: [90_000, 110_000] as [Int64])
+  func `in version 6, an index that catches up takes no mark past its forward`(truth: Int64) throws {
+    let venue = RiskMarket(version: 6)
+    price(venue, index: 100_000, forward: truth, rounds: 20)
+    venue.isReplayed = true
+    price(venue, index: truth, forward: truth)
+    #expect(try venue.mark(btc) == usd(truth) && venue.order(carol, 1, btc) == nil)
+  }
+
+  @Test func `in version 6, a forward contradicts a gap for a minute, and then the index prevails`() throws {
+    let venue = RiskMarket(version: 6)
+    price(venue, index: 80_000, forward: 100_000, rounds: 60)
+    #expect(try venue.mark(btc) == usd(100_000) && venue.order(carol, 1, btc) == .stalePrice)
+    price(venue, index: 80_000, forward: 100_000)
+    #expect(try venue.mark(btc) == usd(80_000) && venue.order(carol, 1, btc) == nil)
   }
 }

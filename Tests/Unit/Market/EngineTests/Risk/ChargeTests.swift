@@ -14,9 +14,8 @@ struct ChargeTests: RiskSuite {
     venue.trade(carol, 1_000, btc)
     (venue.isReplayed, venue.disputed) = (true, [FeedKey(0)])
     venue.price(60_000)
-    venue.trade(bob, 1_000, btc, with: carol)
-    #expect(venue.market.account(bob)?.cash == usd(70_000) && venue.layers.isEmpty)
-    #expect(venue.withdraw(bob, 30_001) == .stalePrice && venue.withdraw(bob, 30_000) == nil)
+    #expect(venue.order(bob, 1_000, btc) == .stalePrice && venue.layers.isEmpty)
+    #expect(venue.withdraw(bob, 1) == .stalePrice)
     for exit in [Action.transfer(to: AccountID(carol), amount: 1), .fund(amount: 1)] {
       #expect(venue.act(bob, exit) == .stalePrice)
     }
@@ -31,8 +30,8 @@ struct ChargeTests: RiskSuite {
     #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
   }
 
-  @Test func `CHARGE-2: an account that lacks margin cannot give its open gain away for one lot`() {
-    let venue = RiskMarket()
+  @Test func `in version 6, an account that lacks margin cannot give its open gain away for one lot`() {
+    let venue = RiskMarket(version: 6)
     venue.trade(alice, 1_000, btc, with: bob)
     venue.price(95_000)
     venue.disputed = [FeedKey(0)]
@@ -47,8 +46,8 @@ struct ChargeTests: RiskSuite {
     #expect(venue.order(alice, -500, btc, at: 95_000) == nil && venue.held(alice, btc) == 500)
   }
 
-  @Test func `CHARGE-2: an account can close at the firm mark, however far the doubted one lies above it`() {
-    let venue = RiskMarket()
+  @Test func `in version 6, an account can close at the firm mark, however far the doubted one lies above it`() {
+    let venue = RiskMarket(version: 6)
     venue.trade(alice, 1_000, btc, with: bob)
     venue.price(95_000)
     venue.disputed = [FeedKey(0)]
@@ -57,10 +56,10 @@ struct ChargeTests: RiskSuite {
     #expect(venue.held(alice, btc) == 0 && venue.equity(alice) == usd(15_000))
   }
 
-  @Test func `CHARGE-2, REDUCE-1: a fully collateralised account cannot spend an open gain on a closing fill`() throws {
+  @Test func `in version 6, a fully collateralised account cannot spend an open gain on a closing fill`() throws {
     let call = Market.option(100_000)
     let (short, long) = (Market.option(4_000, .put, underlying: 1), Market.option(3_000, .put, underlying: 1))
-    let venue = RiskMarket(funds: [1_000_000, 20_000], listing: [call, short, long])
+    let venue = RiskMarket(funds: [1_000_000, 20_000], listing: [call, short, long], version: 6)
     venue.act(bob, .setMarginMode(collateralised: true))
     venue.trade(bob, 1_000, call)
     venue.trade(bob, 10_000, long)
