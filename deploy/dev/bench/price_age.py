@@ -3,7 +3,7 @@
 import math
 from collections.abc import Mapping
 
-# Rule 19: with an older price, only orders that reduce a position are accepted.
+# Rule 19: with an older price, only cancels are accepted.
 FRESH_SECONDS: int = 3
 SUFFIX: str = "PriceAge"
 
