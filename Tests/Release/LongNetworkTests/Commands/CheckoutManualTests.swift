@@ -33,6 +33,7 @@ extension NetworkTests {
       try page.expect("Compare with the releases", /against libsodium +[1-9]/)
       try page.expect("A venue's traffic", /options quoted +1,452/)
       try page.expect("A large house", /"accounts": 1000, .*"restartSeconds": \d/)
+      try page.expect("A large house", /"accounts": 2000, .*"mostBlocksPassing": [0-2]\}/)
       try page.expect("Private books", /verify 64 bits +\d/)
       try page.expect("Private books", /with a batch +[1-9]/)
     }
