@@ -27,6 +27,8 @@ public struct BlockExecutor: Sendable {
   public private(set) var nextProtocolVersion: ProtocolVersion
   /// Nil while no envelope is queued or locked. It is stored for the same reason.
   public private(set) var sealing: SealingStatus?
+  /// Whether the block that was applied last has left work to later ones (PACE-10). It is stored for the same reason.
+  public private(set) var hasLeftWork: Bool = false
 
   /// Takes the state after a final block, with its indices rebuilt.
   public init(clearing: ClearingHouse, system: SystemState, tree: StateTree) {
@@ -75,6 +77,7 @@ public struct BlockExecutor: Sendable {
       underlyings: clearing.terms.underlyings, into: &result.changes)
     tree.update(result.changes)
     undoable.append(block)
+    hasLeftWork = hasDeferredWork()
     nextProtocolVersion = clearing.nextProtocolVersion
     let wasSealing: Bool = sealing != nil
     sealing = SealingStatus(of: clearing, system)
@@ -101,6 +104,9 @@ public struct BlockExecutor: Sendable {
 
   /// The number that the next proposal gets. Mutating, so that the executor is not copied.
   @inline(never) private mutating func nextChangeNumber() -> ChangeID { clearing.statistics.nextChange }
+
+  /// Mutating, so that the executor is not copied.
+  @inline(never) private mutating func hasDeferredWork() -> Bool { clearing.hasDeferredWork }
 
   /// STORE-8: only a receipt needs the path of the block's record. Mutating, so that the executor is not copied.
   private mutating func receiptsProof(needsPath: Bool) -> [UInt8] {

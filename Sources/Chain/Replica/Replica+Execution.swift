@@ -131,7 +131,7 @@ extension Replica {
     tellIfLast(block, isFinal: false, at: now)
     sendLateShare(of: block, into: &effects)
     certify(hash, into: &effects)
-    if intermission.followsDeferredWork, clearing.hasDeferredWork { intermission.begin() }
+    if intermission.followsDeferredWork, executor.hasLeftWork { intermission.begin() }
     if proposals.wanted != nil { answerProposal(at: now) }
     return true
   }
