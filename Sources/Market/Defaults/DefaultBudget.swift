@@ -9,7 +9,6 @@ import Primitives
 struct DefaultBudget: StateTables {
   /// A turn counts `workPerTurn` and one unit for each position. A tear-up counts one for each holder that it asks.
   static let workPerTurn: Int = 8
-  static let cureWorkMax: Int = 16_384
   static let sliceWorkMax: Int = 2_304
   /// The pools have at least this much work for their turns above the stop level, whatever the traders have used.
   static let poolSliceWorkMin: Int = 144
@@ -32,7 +31,7 @@ struct DefaultBudget: StateTables {
   /// The positions that takeovers may still move.
   var moves: Int = Limits.maxLiquidationMoves
   /// The work that is left for cures.
-  var cures: Int = DefaultBudget.cureWorkMax
+  var cures: Int = WorkLimits().cureWork
   /// The work that is left for turns above the stop level.
   var slices: Int = DefaultBudget.sliceWorkMax
   /// The work that is left for waiting repairs that find nothing to trade (STOP-16).

@@ -151,7 +151,7 @@ extension DefaultManagement {
 
   /// Gives the new block a full budget. It only reads `market`, which the caller would have to copy if it were not `inout`.
   public mutating func beginBlock(limits: WorkLimits, in market: inout MarketState) {
-    budget = DefaultBudget(limits: limits)
+    budget = DefaultBudget(limits: limits, cures: limits.cureWork)
     budget.limitSlices(in: market)
   }
 

@@ -1,4 +1,4 @@
-// How many accounts a block reviews (WATCH-3), and what it needs to know to choose them.
+// How many accounts a block reviews (WATCH-3) and cures (STOP-8), and what it needs to know to choose them.
 
 import Primitives
 
@@ -9,8 +9,12 @@ public struct WorkLimits: Sendable {
   private static let timePerReview: Timestamp = Duration64.millisecond / 10
 
   private let reviewsPerBlock: ClosedRange<Int>
+  /// The units of work that a block has for cures.
+  let cureWork: Int
 
-  public init(reviewsPerBlock: ClosedRange<Int> = 64...512) {
+  public init(reviewsPerBlock: ClosedRange<Int> = 64...512, cureWork: Int = 16_384) {
+    precondition(cureWork > 0, "a block has to begin at least one cure")
+    self.cureWork = cureWork
     precondition(reviewsPerBlock.lowerBound > 0, "a block has to review at least one account")
     self.reviewsPerBlock = reviewsPerBlock
   }

@@ -20,6 +20,8 @@ extension StopRules {
     var debts: [AccountAmount] = []
     var hiddenDebts: [AccountAmount] = []
     for account in market.portfolios.debtors(among: uncovered, after: gains) {
+      // A gap can leave a hundred thousand debtors, whose cached sums would otherwise all stay in memory.
+      defer { market.portfolios.leaveCells(of: account) }
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
       let (debt, hidden) = deficit(of: firm, after: gains, defaults: defaults, in: &market)
       if hidden > 0 { hiddenDebts.append((account, hidden)) }
@@ -56,6 +58,7 @@ extension StopRules {
     for account in market.portfolios.debtors(among: uncovered, after: gains) {
       // An account that is left with nothing could not pay even the smallest spread to be closed.
       let margin = market.portfolios.cover(account, .maintenance, findsStop: false).maintenance
+      market.portfolios.leaveCells(of: account)
       let debt = 0 &- market.portfolios.stepEquity(account)
       missing.append((account, debt.saturatingAdding(CostLimit.leastForDebtor(withMargin: margin, in: market))))
     }
