@@ -72,7 +72,8 @@ public struct RiskParameters: Hashable, Sendable {
   /// What a new network is founded with. Its forwards all follow the index and drift apart only slowly (BASIS-1), so a hedge
   /// between expiries needs half the weight. Under earlier rules one forward could stay behind in a gap.
   public init(forNewNetworkUnder rules: ProtocolRules) {
-    if rules.forwardsFollowGaps { basis = 250_000 }
+    guard rules.forwardsFollowGaps else { return }
+    basis = 250_000
   }
 
   private var all: [(name: String, value: Int64, bounds: ClosedRange<Int64>)] {

@@ -140,7 +140,8 @@ extension ClearingHouse {
 
   /// The largest deposit that the custodian could credit at once now, or nil where no such limit applies (CUSTODY-13).
   public var depositAllowanceLeft: Amount? {
-    guard market.era.rules.delaysLargeDeposits, !market.terms.hasSources, !market.isShard else { return nil }
+    guard market.era.rules.delaysLargeDeposits else { return nil }
+    guard !market.terms.hasSources, !market.isShard else { return nil }
     return custody.tables.delays.allowanceLeft(in: market)
   }
 

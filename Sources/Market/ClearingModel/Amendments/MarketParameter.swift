@@ -59,7 +59,7 @@ public struct MarketParameter: Sendable {
   /// The underlying's number is added.
   private static let allowanceCode: UInt8 = 128
   private static let rangeCode: UInt8 = 144
-  /// The stop level covers a quarter of the price range, which must reach an ordinary move of 4 %.
+  /// The stop level covers a quarter of the price range, which must reach a future's step of 4 %.
   private static let safePriceRange: ClosedRange<Int64> = 160_000...900_000
 
   /// What it can be set to, as words that follow "must be".
