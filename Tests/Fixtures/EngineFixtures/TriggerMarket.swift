@@ -11,9 +11,10 @@ final class TriggerMarket {
   var future: InstrumentID { Self.future }
 
   init(
-    funds: Int64 = 1_000_000, liquidation: LiquidationParameters = .off, trading: TradingRules = TradingRules()
+    funds: Int64 = 1_000_000, liquidation: LiquidationParameters = .off, trading: TradingRules = TradingRules(),
+    version: ProtocolVersion = newestProtocolVersion
   ) {
-    market = Market(Market.genesis(funds: funds, liquidation: liquidation, trading: trading))
+    market = Market(Market.genesis(funds: funds, liquidation: liquidation, trading: trading), version: version)
     market.order(Market.bob, .sell, Self.future, 10_000, at: 100_000)
     market.order(Market.alice, .buy, Self.future, 10_000, at: 100_000)
   }

@@ -1,0 +1,47 @@
+// Judges dead man's switches by what each key has sent: a silent key's orders go when its lease ends, and no others do.
+
+import Clearing
+import Primitives
+
+struct LeaseOutcomes {
+  private struct Signer: Hashable {
+    let account: AccountID
+    let key: PublicKey
+  }
+
+  private var leases: [Signer: (span: Timestamp, until: Timestamp)] = [:]
+  private var signers: [OrderID: Signer] = [:]
+  /// How many resting orders have gone with their key's lease.
+  private(set) var cancelledOrders: Int = 0
+
+  /// Follows a block at `time`, and returns what went wrong in it.
+  mutating func follow(
+    _ transactions: [Transaction], _ result: BlockResult, at time: Timestamp, in house: ClearingHouse
+  ) -> [(fault: ExitFault, detail: String)] {
+    let dead = Set(leases.filter { $0.value.until <= time }.keys)
+    let doomed = Set(signers.filter { dead.contains($0.value) }.keys)
+    for signer in dead { leases[signer] = nil }
+
+    var found: [(fault: ExitFault, detail: String)] = []
+    var survivors = doomed
+    for case .orderCancelled(let id, _, _, _, .lease) in result.events.map(\.kind) {
+      if survivors.remove(id) != nil {
+        cancelledOrders += 1
+      } else {
+        found.append((.leaseTakesOtherKeysOrder, "block \(house.height): order \(id)"))
+      }
+    }
+    if let id = survivors.min() { found.append((.quoteOutlivesLease, "block \(house.height): order \(id)")) }
+
+    for outcome in result.outcomes { record(transactions[Int(outcome.input)], outcome, at: time) }
+    signers = signers.filter { house.order($0.key) != nil }
+    return found
+  }
+
+  private mutating func record(_ transaction: Transaction, _ outcome: TransactionOutcome, at time: Timestamp) {
+    let signer = Signer(account: transaction.account, key: transaction.signer)
+    if let span = leases[signer]?.span { leases[signer] = (span, time + span) }
+    for case .lease(let span) in transaction.actions { leases[signer] = (span, time + span) }
+    for order in outcome.orders where order.state == .open { signers[order.id] = signer }
+  }
+}
