@@ -116,10 +116,11 @@ final class Market {
     if release { house.releaseBlock() }
   }
 
-  /// Open orders that may only reduce.
+  /// Open orders and triggers that may only reduce.
   private func reduceOnly() -> Set<OrderID> {
     var found: Set<OrderID> = []
     house.trading.tables.orders.forEach { key, _, record in if record.reduceOnly { found.insert(key.id) } }
+    house.trading.tables.triggers.forEach { key, _, record in if record.order.reduceOnly { found.insert(key.id) } }
     return found
   }
 

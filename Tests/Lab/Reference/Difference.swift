@@ -150,7 +150,8 @@ extension Model {
       triggers[key.id] = Trigger(
         account: record.account, order: record.order, source: record.source, condition: record.condition,
         level: record.level, placed: record.placed, partner: record.partner, parent: record.parent,
-        isMarket: record.isMarket, fired: record.fired)
+        isMarket: record.isMarket, fired: record.fired, filled: record.attempts.filled,
+        refusals: Int(record.attempts.refusals), pausedUntil: record.attempts.pausedUntil)
     }
     engine.trading.tables.links.forEach { _, _, record in
       for id in record.triggers { triggers[id]?.kind = record.kind }
@@ -168,6 +169,12 @@ extension Model {
     engine.trading.tables.leases.forEach { key, _, record in
       leases[key.id] = Lease(span: record.span, until: record.until)
     }
+    var keyLeases: [AccountID: [PublicKey: Lease]] = [:]
+    engine.trading.tables.keyLeases.forEach { key, _, record in
+      for lease in record.leases {
+        keyLeases[key.id, default: [:]][lease.key] = Lease(span: lease.span, until: lease.until)
+      }
+    }
     var auctions: [InstrumentID: Auction] = [:]
     engine.trading.tables.auctions.forEach { id, _, record in
       auctions[id] = Auction(reason: record.reason, until: record.until)
@@ -184,6 +191,7 @@ extension Model {
       ?? compare("lease", leases, state.leases) ?? compare("auction", auctions, state.auctions)
       ?? compare("grace", graces, state.graces) ?? compare("cooldown", cooldowns, state.cooldowns)
       ?? compare("hold", holds, state.holds)
+      ?? compare("leases", keyLeases, state.keyLeases.filter { !$0.value.isEmpty })
   }
 
   private func marketDifference(_ engine: ClearingHouse) -> String? {

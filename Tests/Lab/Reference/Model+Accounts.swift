@@ -140,6 +140,8 @@ extension Model {
     state.move(terms.kind == .future ? mark * lots - entry : mark * lots, from: receiver, to: giver)
     trade(giver, id, terms, -lots, -entry)
     trade(receiver, id, terms, lots, entry)
+    noteMove(of: lots, id, to: receiver)
+    noteMove(of: -lots, id, to: giver)
     state.emit(
       .positionMoved(from: giver, to: receiver, instrument: id, quantity: lots, price: mark * 1_000, entry: entry))
   }

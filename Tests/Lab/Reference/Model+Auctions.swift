@@ -42,7 +42,7 @@ extension Model {
     return (mark - widths.reduce(below, max), mark + widths.reduce(width, max))
   }
 
-  private func band(_ id: InstrumentID) -> (low: Price, high: Price)? {
+  func band(_ id: InstrumentID) -> (low: Price, high: Price)? {
     bounds(id, inForce.trading.bandOfMark, inForce.trading.bandOfIndex, inForce.trading.bandOfVolatility)
   }
 

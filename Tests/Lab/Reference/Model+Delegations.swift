@@ -60,6 +60,7 @@ extension Model {
     }
     switch action {
     case .cancel: try require(.cancel, .trade)
+    case .lease where state.hasExitRules: try require(.trade)
     case .lease(let span):
       // Only who may trade changes it.
       let isChange = state.leases[account].map { span != $0.span } ?? false
@@ -76,6 +77,9 @@ extension Model {
       for trigger in linked.triggers { try permitTrade(trigger.order, terms) }
       if let order = linked.order { try permitTrade(order, terms) }
     case .amend(let amend):
+      if let trigger = findTrigger(amend.order, account)?.trigger {
+        return try permitTrade(trigger.order.instrument, remainder(of: trigger, after: amend), terms)
+      }
       let order = try find(amend.order, account)
       var lots = amend.quantity == 0 && !amend.isTotal ? order.remaining : amend.quantity
       if amend.isTotal, lots > 0 { lots -= min(lots, order.quantity - order.remaining) }
@@ -114,22 +118,39 @@ extension Model {
 
   // MARK: Q3
 
-  mutating func lease(_ span: Timestamp, _ account: AccountID) throws(Rejection) {
+  mutating func lease(_ span: Timestamp, _ account: AccountID, _ key: PublicKey) throws(Rejection) {
     guard (0...Self.day).contains(span) else { throw Rejection(.badTime) }
-    state.leases[account] = span == 0 ? nil : Lease(span: span, until: state.timestamp + span)
+    let lease = span == 0 ? nil : Lease(span: span, until: state.timestamp + span)
+    guard state.hasExitRules else { return state.leases[account] = lease }
+    state.keyLeases[account, default: [:]][key] = lease
+    if state.keyLeases[account, default: [:]].count > 32 { throw Rejection(.limitReached) }
   }
 
-  mutating func renewLease(_ account: AccountID) {
+  mutating func renewLease(_ account: AccountID, _ key: PublicKey) {
+    if let span = state.keyLeases[account]?[key]?.span {
+      state.keyLeases[account]?[key]?.until = state.timestamp + span
+    }
     if let span = state.leases[account]?.span { state.leases[account]?.until = state.timestamp + span }
   }
 
   mutating func endLeases() {
     for (id, _) in state.accounts.sorted(by: { $0.value.number < $1.value.number }) {
+      let ended = (state.keyLeases[id] ?? [:]).filter { $0.value.until <= state.timestamp }
+      for key in ended.keys.sorted() { endLease(of: key, id) }
       guard let lease = state.leases[id], lease.until <= state.timestamp else { continue }
       state.leases[id] = nil
       state.emit(.leaseEnded(account: id))
       for order in state.ordersOf(id) { remove(order, .lease) }
       dropTriggers(.lease) { $0.account == id && !$0.order.reduceOnly }
     }
+  }
+
+  private mutating func endLease(of key: PublicKey, _ account: AccountID) {
+    state.keyLeases[account]?[key] = nil
+    state.emit(.leaseEnded(account: account))
+    let signer = owner(account).words == key.words ? nil : key
+    for order in state.ordersOf(account) where state.orderSigners[order.id] == signer { remove(order, .lease) }
+    let own = state.triggers.filter { $0.value.account == account && state.orderSigners[$0.key] == signer }
+    keepOnlyExits(among: Array(own.keys), .lease)
   }
 }

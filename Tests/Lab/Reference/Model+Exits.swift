@@ -1,4 +1,4 @@
-// Exits and market stops: rules REDUCE-1 and REDUCE-2.
+// Orders that come before their account's resting ones (REDUCE-1), and the market stops of version 6.
 
 import Clearing
 import Primitives
@@ -48,7 +48,8 @@ extension Model {
   }
 
   /// The resting orders lose what the exit has taken of the position, as far as they had counted on it.
-  mutating func makeWay(for exit: inout Placed, as role: Party.Role, replacing replaced: Quantity) {
+  mutating func makeWay(for exit: inout Placed, as role: Party.Role, replacing replaced: Quantity, alternative: OrderID)
+  {
     let own = exit.order
     let taken = exit.filled + (exit.rests ? own.remaining : 0)
     guard taken > 0 else { return }
@@ -58,7 +59,10 @@ extension Model {
       .sorted { $0.id > $1.id }
     func rank(_ place: Int) -> (Int, Int, Price, Int) {
       let order = rivals[place]
-      return (place / 64, order.reduceOnly ? 0 : 1, own.side == .buy ? order.price : -order.price, place)
+      return (
+        place / 64, order.id == alternative ? -1 : order.reduceOnly ? 0 : 1,
+        own.side == .buy ? order.price : -order.price, place
+      )
     }
     for place in rivals.indices.sorted(by: { rank($0) < rank($1) }) where owed > 0 {
       let order = rivals[place]
@@ -79,7 +83,7 @@ extension Model {
     }
   }
 
-  // MARK: REDUCE-2
+  // MARK: Market stops before version 7
 
   /// A market stop has fired, and has a position to close.
   mutating func start(_ id: OrderID, _ trigger: Trigger) {

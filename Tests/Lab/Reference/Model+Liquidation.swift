@@ -35,10 +35,11 @@ extension Model {
 
   /// STAGE-2.
   mutating func cancelForLiquidation(_ id: AccountID) {
-    // REDUCE-2: reduce-only market stops stay.
-    let triggers = state.triggers.filter { $1.account == id && !($1.isMarket && $1.order.reduceOnly) }.keys.sorted()
     for order in state.ordersOf(id) { remove(order, .liquidation) }
-    for trigger in triggers { drop(trigger, .liquidation) }
+    guard state.hasExitRules else {
+      return dropTriggers(.liquidation) { $0.account == id && !($0.isMarket && $0.order.reduceOnly) }
+    }
+    keepOnlyExits(among: Array(state.triggers.filter { $0.value.account == id }.keys), .liquidation)
   }
 
   func prices(of id: AccountID) -> [PriceReference] {

@@ -181,6 +181,8 @@ extension Model {
     let sign: Int64 = deal.side == .buy ? 1 : -1
     self.trade(deal.taker, id, terms, sign * lots, sign * premium)
     self.trade(deal.maker, id, terms, -sign * lots, -sign * premium)
+    noteMove(of: sign * lots, id, to: deal.taker)
+    noteMove(of: -sign * lots, id, to: deal.maker)
     state.move(trade.takerFee, from: deal.taker, to: SystemAccount.fees.id)
     state.move(trade.makerFee, from: deal.maker, to: SystemAccount.fees.id)
     state.nextTrade += 1

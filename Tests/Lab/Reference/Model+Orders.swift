@@ -50,7 +50,7 @@ extension Model {
   /// Lets an order trade, and puts what is left of it into the book if it may stay there.
   mutating func submit(
     _ order: PlaceOrder, id: OrderID, _ account: AccountID, placed: Timestamp, _ isQuote: Bool = false,
-    path: AdmissionPath?, keepsRest: Bool = false, replacing replaced: Quantity = 0
+    path: AdmissionPath?, keepsRest: Bool = false, replacing replaced: Quantity = 0, alternative: OrderID = 0
   ) throws(Rejection) -> Placed {
     var order = order
     let isExit = isExit(order, by: account, isFired: path == .firedTrigger)
@@ -87,8 +87,9 @@ extension Model {
       result.stop = match(&result.order, as: role)
     }
     if order.timeInForce == .fok, result.filled < order.quantity { throw Rejection(.cannotFill) }
+    if path == .firedTrigger, !keepsRest { result.order.price = restingPrice(ofTriggered: result.order) }
     if result.order.remaining > 0, !keepsRest { result = restOrCancel(result, order) }
-    if isExit { makeWay(for: &result, as: role, replacing: replaced) }
+    if isExit { makeWay(for: &result, as: role, replacing: replaced, alternative: alternative) }
     return result
   }
 
@@ -231,7 +232,9 @@ extension Model {
   mutating func amend(
     _ amend: AmendOrder, _ place: UInt16, _ account: AccountID, path: AdmissionPath?
   ) throws(Rejection) {
+    if let (id, trigger) = findTrigger(amend.order, account) { return try amendTrigger(id, trigger, amend, place) }
     let old = try find(amend.order, account)
+    guard amend.level == nil else { throw Rejection(.badTrigger) }
     guard let instrument = state.instruments[old.instrument] else { throw Rejection(.unknownInstrument) }
     guard instrument.state.isTrading, !isHalted(old.instrument.underlying) else { throw Rejection(.instrumentNotOpen) }
     var amend = amend
@@ -265,8 +268,8 @@ extension Model {
     report(order, placed, place)
   }
 
-  /// Made smaller without a trade: of an iceberg what is hidden goes first, and a trigger that is linked gets as small
-  /// (TRIG-6).
+  /// Made smaller without a trade: of an iceberg what is hidden goes first, and an entry that is its alternative gets
+  /// as small (TRIG-6, REDUCE-5).
   mutating func shrink(_ order: Order, to quantity: Quantity) {
     var order = order
     order.quantity -= order.remaining - quantity
@@ -274,8 +277,13 @@ extension Model {
     order.slice = min(order.slice, quantity)
     state.orders[order.id] = order
     emitBook(order)
-    for id in triggers(of: order.id) where state.triggers[id]?.kind == .oneCancelsOther {
-      state.triggers[id]?.order.quantity = quantity
+    for id in triggers(of: order.id) {
+      if let trigger = state.triggers[id], trigger.kind == .oneCancelsOther,
+        !state.hasExitRules || !trigger.order.reduceOnly
+      {
+        state.triggers[id]?.order.quantity = min(trigger.order.quantity, quantity)
+      }
+      announce(id)
     }
   }
 

@@ -16,7 +16,9 @@ extension Model {
 
   /// TRIG-6 and TRIG-7.
   mutating func placeLinked(_ linked: LinkedOrders, _ place: UInt16, _ account: AccountID) throws(Rejection) {
-    let (triggers, isGuarded) = (linked.triggers, linked.kind == .oneTriggersOther)
+    let isGuarded = linked.kind == .oneTriggersOther
+    var triggers = linked.triggers
+    for place in triggers.indices where isGuarded && state.hasExitRules { triggers[place].order.reduceOnly = true }
     let orders = triggers.map(\.order) + [linked.order].compactMap { $0 }
     guard Set(orders.map(\.instrument)).count == 1, Set(orders.map(\.quantity)).count == 1, orders.count >= 2,
       triggers.count <= 2, !isGuarded || linked.order != nil, isGuarded || orders.count == 2
@@ -36,10 +38,12 @@ extension Model {
     }
     guard let order = linked.order else { return add(triggers, account, place) }
     let placed = try self.place(order, place, account, path: .linkedOrder)
-    let lots = isGuarded ? placed.filled : placed.order.remaining
+    var lots = isGuarded ? placed.filled : placed.order.remaining
+    if isGuarded, state.hasExitRules { lots = min(lots, closable(triggers[0].order, by: account)) }
     // What is over before it began leaves nothing to cancel, or to guard.
     guard placed.rests || lots > 0 else { return }
     add(triggers, account, place, lots: lots, parent: placed.rests ? placed.order.id : 0, linked.kind)
+    for id in self.triggers(of: placed.order.id) { announce(id) }
   }
 
   /// TRIG-2. The order's state, price and risk are looked at when it is placed.
@@ -50,7 +54,8 @@ extension Model {
     guard state.combos[order.instrument] == nil, order.timeInForce != .auctionOnly,
       (1...Self.maxPrice).contains(trigger.level)
     else { throw Rejection(.badTrigger) }
-    if trigger.isMarket, order.timeInForce == .fok || order.postOnly || order.display != 0 {
+    let isImmediate = trigger.isMarket || state.hasExitRules && order.reduceOnly
+    if isImmediate, order.timeInForce == .fok || order.postOnly || order.display != 0 {
       throw Rejection(.badTrigger)
     }
     guard (1...Self.maxPrice).contains(order.price), order.price % instrument.tick == 0 else {
@@ -94,13 +99,13 @@ extension Model {
   }
 
   /// The mark of the instrument, or the index; nil before the first.
-  private func watched(_ id: InstrumentID, _ source: TriggerSource) -> Price? {
+  func watched(_ id: InstrumentID, _ source: TriggerSource) -> Price? {
     if source == .mark { return state.values[id].map { $0.mark * 1_000 } }
     let index = index(underlying(id))
     return index > 0 ? index : nil
   }
 
-  private func isReached(_ condition: TriggerCondition, _ level: Price, _ price: Price) -> Bool {
+  func isReached(_ condition: TriggerCondition, _ level: Price, _ price: Price) -> Bool {
     condition == .atOrAbove ? price >= level : price <= level
   }
 
@@ -117,7 +122,7 @@ extension Model {
     state.emit(.triggerCancelled(id, account: trigger.account, instrument: trigger.order.instrument, reason))
   }
 
-  private mutating func forget(_ id: OrderID) {
+  mutating func forget(_ id: OrderID) {
     guard let trigger = state.triggers.removeValue(forKey: id) else { return }
     state.triggers[trigger.partner]?.partner = 0
   }
@@ -130,13 +135,16 @@ extension Model {
   mutating func followFill(_ order: OrderID, _ lots: Quantity) {
     for id in triggers(of: order) {
       guard let trigger = state.triggers[id] else { continue }
-      if trigger.kind == .oneTriggersOther {
-        state.triggers[id]?.order.quantity += lots
-      } else if lots < trigger.order.quantity {
-        state.triggers[id]?.order.quantity -= lots
-      } else {
-        drop(id, .linked)
+      guard trigger.kind == .oneTriggersOther else {
+        shrinkTrigger(id, by: lots)
+        continue
       }
+      // What closes an opposite position needs no guard.
+      var entry = trigger.order
+      entry.side = entry.side.opposite
+      let closed = state.hasExitRules ? closable(entry, by: trigger.account) : 0
+      state.triggers[id]?.order.quantity += max(0, lots - closed)
+      announce(id)
     }
     if state.orders[order] == nil { unlink(order) }
   }
@@ -145,14 +153,15 @@ extension Model {
   mutating func unlink(_ order: OrderID) {
     for id in triggers(of: order) {
       state.triggers[id]?.parent = 0
-      if state.triggers[id]?.order.quantity == 0 { drop(id, .linked) }
+      if state.triggers[id]?.order.quantity == 0 { drop(id, .linked) } else { announce(id) }
     }
   }
 
   // MARK: Fire
 
-  /// TRIG-4. (The generator never has a thousand due at once.)
+  /// TRIG-4 before version 7. (The generator never has a thousand due at once.)
   mutating func fireTriggers(hasNewRounds: Bool) {
+    guard !state.hasExitRules else { return fireAndAttempt(hasNewRounds: hasNewRounds) }
     let retries = hasNewRounds ? readyStops() : []
     var due: [(id: OrderID, price: Price)] = []
     for (id, trigger) in state.triggers.sorted(by: { $0.key < $1.key }) where canFire(trigger) {
@@ -187,6 +196,12 @@ extension Model {
     drop(trigger.partner, .linked)
     if let order = state.orders[trigger.parent] { remove(order, .linked) }
     if trigger.isMarket, closable(trigger.order, by: account) > 0 { return start(id, trigger) }
+    placeOrder(of: id, trigger)
+  }
+
+  /// TRIG-5.
+  mutating func placeOrder(of id: OrderID, _ trigger: Trigger) {
+    let (account, instrument) = (trigger.account, trigger.order.instrument)
     let saved = state
     do throws(Rejection) {
       var order = trigger.sent

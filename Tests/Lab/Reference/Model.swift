@@ -120,6 +120,7 @@ public struct Model: Sendable {
     prolongPeriods(by: lost.periods, since: before)
     lapseMeasures(after: lost.periods)
     let hasNewMargins = amendMarket()
+    beginExitRules()
     watchOutages(leader: block.leader)
     correctDeposits()
     creditWaitingDeposits()
@@ -133,6 +134,7 @@ public struct Model: Sendable {
     expireInstruments()
     retireCombos()
     endAuctions()
+    endExitsOfClosedPositions()
     (bids, newDebts) = ([:], [:])
     collectPayoutDebts(since: before)
     var outcomes: [TransactionOutcome] = []
@@ -142,12 +144,17 @@ public struct Model: Sendable {
       }
       if rank == 0 {
         endPrices(of: block, after: state.timestamp - before, isActivation: isActivation, hasNewMargins: hasNewMargins)
+        endExitsOfClosedPositions()
         isFundHeld = state.backlog != nil || mayLossesReachMembers()
       }
-      if rank == 1 { takeTurns() }
-      if rank == 1 { fireTriggers(hasNewRounds: state.rounds != roundsBefore) }
+      if rank == 1 {
+        takeTurns()
+        endExitsOfClosedPositions()
+        fireTriggers(hasNewRounds: state.rounds != roundsBefore)
+      }
     }
     sweepCombos()
+    endExitsOfClosedPositions()
     return outcomes + closeQueue(block.sealing)
   }
 
@@ -216,7 +223,7 @@ public struct Model: Sendable {
     do throws(Rejection) {
       let transaction = try admit(input)
       useNonce(of: transaction)
-      renewLease(transaction.account)
+      renewLease(transaction.account, transaction.signer)
       if let envelope = transaction.envelope {
         try enqueue(envelope, of: transaction, input, key: key)
         return nil
@@ -299,6 +306,7 @@ public struct Model: Sendable {
         if !isOwn(transaction) { try permit(action, transaction) }
         try permit(action, forDebtor: transaction.account)
         try run(action, UInt16(place), transaction)
+        endExitsOfClosedPositions()
       } catch {
         let done = state.actions
         if transaction.mode == .allOrNothing {
@@ -392,7 +400,7 @@ public struct Model: Sendable {
     case .fund(let amount): try changeFund(amount, account)
     case .quote(let quotes): try quote(quotes, place, account)
     case .protect(let limits): try protect(limits, account)
-    case .lease(let span): try lease(span, account)
+    case .lease(let span): try lease(span, account, signer)
     case .createCombo(let legs): try createCombo(legs, account)
     case .negotiate(let uses):
       // RFQ-2: of all actions up to this one, refused ones too.

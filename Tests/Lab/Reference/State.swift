@@ -75,15 +75,20 @@ struct Trigger: Equatable {
   var condition: TriggerCondition
   var level: Price
   var placed: Timestamp
-  /// The trigger that goes when this one fires; 0 for none.
+  /// The other trigger of its pair; 0 for none.
   var partner: OrderID = 0
   /// The open order that it is linked to; 0 for none. It guards what that one fills (TRIG-7), or does what that one
   /// does not (TRIG-6).
   var parent: OrderID = 0
   var kind = LinkKind.oneCancelsOther
-  /// REDUCE-2: it has no limit of its own, and has been trying since `fired`.
+  /// REDUCE-3: it has no limit of its own.
   var isMarket: Bool = false
+  /// Since when a stop has been trying.
   var fired: Timestamp?
+  /// REDUCE-2: the lots that its attempts have traded, how many in a row were refused, and when the next may come.
+  var filled: Quantity = 0
+  var refusals: Int = 0
+  var pausedUntil: Timestamp = 0
 }
 
 /// X2: what an order follows, and the price that it was given last.
@@ -215,6 +220,12 @@ package struct State: Sendable {
   var triggers: [OrderID: Trigger] = [:]
   var followings: [OrderID: Following] = [:]
   var auctions: [InstrumentID: Auction] = [:]
+  /// Whether the order rules of version 7 have begun.
+  package var hasExitRules: Bool = false
+  /// REDUCE-6: those whose exits have not been ended yet.
+  var closedPositions: [ClosedPosition] = []
+  var keyLeases: [AccountID: [PublicKey: Lease]] = [:]
+  /// Before version 7, a lease belongs to the whole account.
   var leases: [AccountID: Lease] = [:]
   package var delegations: [AccountID: [PublicKey: Delegation]] = [:]
   /// KEY-2: never forgotten, because an order's number is not used again.

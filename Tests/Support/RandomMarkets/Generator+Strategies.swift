@@ -129,6 +129,18 @@ extension Generator {
     return TriggerOrder(order: order, source: source, condition: condition, level: level, isMarket: chance(600))
   }
 
+  /// Names any of a trigger's quantity, limit and level (AMEND-2).
+  mutating func amend(trigger old: (id: OrderID, terms: TriggerOrder), _ model: Model) -> Action {
+    let order = old.terms.order
+    let instrument = model.state.instruments[order.instrument]
+    let reference = order.clientID.flatMap { chance(500) ? OrderReference.client($0) : nil } ?? .order(old.id)
+    let lots = chance(500) ? 0 : perhaps(order.quantity + (instrument?.lot ?? 1) * between(-5, 5))
+    let price = chance(600) ? nil : perhaps(order.price + (instrument?.tick ?? 1) * between(-20, 20))
+    let level = chance(500) ? nil : perhaps(old.terms.level + old.terms.level / 10_000 * between(-30, 30))
+    if chance(250) { return .amend(AmendOrder(order: reference, total: lots, price: price, level: level)) }
+    return .amend(AmendOrder(order: reference, quantity: lots, price: price, level: level))
+  }
+
   private mutating func linked(_ account: AccountID, _ model: Model) -> LinkedOrders {
     let order = closing(account, model) ?? order(account, model)
     let kind: LinkKind = pick([.oneCancelsOther, .oneTriggersOther])
@@ -140,6 +152,8 @@ extension Generator {
       if kind == .oneTriggersOther { exit.side = order.side == .buy ? .sell : .buy }
       exit.reduceOnly = random.below(2) == 0
       (exit.timeInForce, exit.goodTill) = (pick([.gtc, .ioc, .fok]), 0)
+      // An exit cannot be fill-or-kill, and too many groups would be refused (REDUCE-2).
+      if model.state.hasExitRules, exit.timeInForce == .fok, !chance(200) { exit.timeInForce = .gtc }
       exit.display = 0
       (exit.postOnly, exit.slides) = (false, false)
       triggers.append(trigger(account, model, exit))

@@ -46,6 +46,7 @@ extension Generator {
     if chance(isReckless ? 60 : 10) { return backing(account, model) }
     switch random.below(51) {
     case 0: return .cancel(.all)
+    case 1...2 where model.state.hasExitRules && chance(400): return .cancel(.resting(restingScope(model)))
     case 1: return .cancel(.instrument(instrument(model)))
     case 2: return .cancel(.underlying(UInt8(random.below(3))))
     case 3 where chance(300): return .cancel(.label(1 + UInt32(random.below(3))))
@@ -206,7 +207,16 @@ extension Generator {
     return order
   }
 
+  private mutating func restingScope(_ model: Model) -> RestingScope {
+    let id = instrument(model)
+    return pick([
+      .instrument(id), .underlying(id.underlying), .expiry(id.underlying, id.expiry), .side(.buy), .side(.sell),
+    ])
+  }
+
   mutating func amend(_ account: AccountID, _ model: Model) -> Action {
+    let triggers = model.amendableTriggers(of: account)
+    if !triggers.isEmpty, chance(400) { return amend(trigger: pick(triggers), model) }
     let mine = model.state.ordersOf(account)
     guard !mine.isEmpty, !chance(50) else {
       return .amend(AmendOrder(order: reference(account, model), quantity: 10, price: 10_000_000))
@@ -220,6 +230,9 @@ extension Generator {
     )
     let lots = random.below(2) == 0 ? order.remaining / lot / between(1, 3) * lot : quantity(lot, 2 * size)
     let price = random.below(2) == 0 ? order.price : order.price + tick * between(-5, 5)
+    if model.state.hasExitRules, chance(250) {
+      return .amend(AmendOrder(order: target, quantity: perhaps(lots), price: nil, level: chance(50) ? price : nil))
+    }
     // Against what the order has filled, these totals end it, lower it and raise it (AMEND-1).
     if chance(400) {
       return .amend(AmendOrder(order: target, total: perhaps(lots), price: perhaps(price)))
