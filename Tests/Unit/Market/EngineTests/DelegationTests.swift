@@ -85,7 +85,7 @@ import Wire
 
   @Test func `K2: each scope allows what it says and nothing else`() {
     let commands: [(Action, DelegationScope)] = [
-      (.cancel(.all), [.cancel, .trade]), (.lease(span: 9 * second), [.cancel, .trade]),
+      (.cancel(.all), [.cancel, .trade]), (.lease(span: 9 * second), [.trade]),
       (.protect(Protection(underlying: 0, window: second, trades: 1)), [.cancel, .trade]),
       (buy(call), .trade),
       (.quote([Quote(instrument: call, bidPrice: usd(50), bidQuantity: 100, askPrice: 0, askQuantity: 0)]), .trade),
@@ -114,15 +114,14 @@ import Wire
     give(terms(.cancel))
     #expect(act(.protect(limits)).status == .executed)
     #expect(act(.protect(limits)).rejection == .notAuthorized)
-    for span in [9, 9] as [Int64] { #expect(act(.lease(span: span * second)).status == .executed) }
-    for span in [0, 1, 10] as [Int64] { #expect(act(.lease(span: span * second)).rejection == .notAuthorized) }
-    #expect(market.account(Market.alice)?.lease?.span == 9 * second)
+    market.act(Market.alice, .lease(span: 9 * second))
+    for span in [0, 9, 10] as [Int64] { #expect(act(.lease(span: span * second)).rejection == .notAuthorized) }
     give(terms(underlyings: [0]))
     #expect(act(.protect(limits)).rejection == .notAuthorized)
     give(terms(underlyings: [1]))
     #expect(act(.protect(limits)).status == .executed)
     for span in [6, 0] as [Int64] { #expect(act(.lease(span: span * second)).status == .executed) }
-    #expect(market.account(Market.alice)?.lease == nil)
+    #expect(market.account(Market.alice)?.lease?.span == 9 * second, "the owner's lease is her own")
   }
 
   @Test func `K2: the custodian's key does not deposit by a delegation`() {

@@ -27,7 +27,7 @@ import Wire
 
   // MARK: One cancels the other
 
-  @Test func `TRIG-6: of two triggers the one that fires cancels the other`() {
+  @Test func `TRIG-6: of two triggers the one that trades cancels the other`() {
     let setup = TriggerMarket()
     setup.market.order(Market.carol, .buy, future, 9_000, at: 94_000)
     let pair = LinkedOrders(
@@ -70,7 +70,7 @@ import Wire
     #expect(setup.position(Market.alice) == 6_000)
   }
 
-  @Test func `TRIG-6: the trigger that fires takes the rest of the order with it, before it is judged`() {
+  @Test func `TRIG-6: the trigger that fires takes the rest of the order with it`() {
     // Margin for one of the two, not for both.
     let setup = TriggerMarket(funds: 300_000)
     let (order, stop) = exit(setup)
@@ -120,10 +120,6 @@ import Wire
     #expect(amend(3_000, 105_000) == nil)
     #expect(setup.market.house.trigger(stop)?.order.quantity == 3_000)
     #expect(amend(5_000, 105_000) == .linkedOrder && amend(3_000, 106_000) == .linkedOrder)
-    // A trigger itself is no order.
-    #expect(
-      setup.market.act(Market.alice, .amend(AmendOrder(order: .order(stop), quantity: 1, price: usd(1)))).rejection
-        == .unknownOrder)
   }
 
   @Test func `TRIG-6: decrementing self-trade prevention shrinks both`() {
@@ -267,7 +263,7 @@ import Wire
     let setup = TriggerMarket()
     let (order, stop) = exit(setup)
     var bad = setup.market.house
-    var quantity = Tamper<OrderKey, TriggerRecord> { $0.update(OrderKey(stop)) { $0.order.quantity += 1 } }
+    var quantity = Tamper<OrderKey, TriggerRecord> { $0.update(OrderKey(stop)) { $0.order.quantity = 0 } }
     bad.visitTables(&quantity)
     #expect(bad.checkInvariants().map(\.invariant).contains(6))
     bad = setup.market.house

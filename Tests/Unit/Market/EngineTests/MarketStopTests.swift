@@ -56,12 +56,16 @@ import Wire
     #expect(setup.fired.isEmpty && setup.triggers().isEmpty && setup.position(Market.alice) == 0)
   }
 
-  @Test func `REDUCE-2: a crowd of stops that cannot trade holds up neither a new stop nor a later retry`() {
+  /// Under version 6 the crowd takes turns, although the band bars it.
+  @Test(arguments: [6, newestProtocolVersion])
+  func `REDUCE-2: a crowd of exits that cannot trade holds up neither a new stop nor a later retry`(
+    version: ProtocolVersion
+  ) {
     var genesis = Market.genesis()
     let crowd = (0..<5).map { key(200 + $0) }
     genesis.accounts += crowd.map { FundedAccount(account: AccountID($0), amount: usd(1_000_000)) }
     genesis.trading.bandOfMark = 5_000
-    let market = Market(genesis)
+    let market = Market(genesis, version: version)
     market.checks = false
     for (trader, side) in crowd.map({ ($0, Side.sell) }) + [(Market.alice, .buy)] {
       market.order(Market.bob, side.opposite, future, 1_000, at: 100_000)

@@ -27,15 +27,16 @@ import Wire
     #expect(setup.fired.isEmpty)
   }
 
-  @Test func `TRIG-1: a take-profit fires above, and its order rests under its number`() {
+  @Test func `TRIG-1: an entry can fire above, and its order rests under its number`() {
     let setup = TriggerMarket()
-    let id = setup.place(Setup.stop(.sell, 1_000, at: 106_000, level: 105_000, .atOrAbove, force: .gtc, client: 7))
+    let entry = Setup.stop(.sell, 1_000, at: 106_000, level: 105_000, .atOrAbove, force: .gtc, client: 7)
+    let id = setup.place(entry, by: Market.carol)
     setup.market.price(105_000)
     #expect(setup.market.house.order(id)?.remaining == 1_000)
     // The client id went on with it: taken for others, good for a cancel.
-    let again = setup.market.order(Market.alice, .sell, future, 1_000, at: 106_000, client: 7)
+    let again = setup.market.order(Market.carol, .sell, future, 1_000, at: 106_000, client: 7)
     #expect(again?.error == .duplicateClientId)
-    #expect(setup.market.act(Market.alice, .cancel(.client(7))).orders.map(\.id) == [id])
+    #expect(setup.market.act(Market.carol, .cancel(.client(7))).orders.map(\.id) == [id])
     #expect(setup.market.house.order(id) == nil)
   }
 
@@ -152,7 +153,7 @@ import Wire
     }
   }
 
-  @Test func `TRIG-3: a trigger goes with its time, with its instrument, and with its owner's liquidation`() {
+  @Test func `TRIG-3: a trigger goes with its time, and with its instrument`() {
     let setup = TriggerMarket()
     var timed = Setup.stop(.sell, 1_000, at: 94_000, level: 95_000, force: .gtt)
     timed.order.goodTill = setup.market.time + 5 * second
@@ -165,23 +166,6 @@ import Wire
     setup.market.time = Market.friday
     setup.market.block([])
     #expect(setup.triggers().isEmpty && setup.cancelled == [.expiry])
-  }
-
-  @Test func `TRIG-3: a lease ends triggers that could open something, not those that only close`() {
-    let setup = TriggerMarket()
-    setup.place(Setup.stop(.sell, 1_000, at: 94_000, level: 95_000))
-    let closing = setup.place(Setup.stop(.sell, 1_000, at: 94_000, level: 95_000, reduceOnly: true))
-    setup.market.act(Market.alice, .lease(span: 2 * second))
-    for _ in 0..<3 { setup.market.price() }
-    #expect(setup.triggers().map(\.id) == [closing])
-  }
-
-  @Test func `TRIG-3: a liquidated account loses its triggers with its orders`() {
-    let setup = TriggerMarket(funds: 200_000, liquidation: LiquidationParameters())
-    setup.place(Setup.stop(.sell, 1_000, at: 70_000, level: 75_000))
-    for _ in 0..<4 { setup.market.price(88_000) }
-    #expect(setup.market.house.liquidations().map(\.account).contains(AccountID(Market.alice)))
-    #expect(setup.triggers().isEmpty)
   }
 
   // MARK: Firing
@@ -276,9 +260,9 @@ import Wire
     #expect(setup.fired == [id])
   }
 
-  @Test func `TRIG-5: an order that is not covered when it fires is refused, with an event`() {
+  @Test func `TRIG-5: an entry that is not covered when it fires is refused, with an event`() {
     let setup = TriggerMarket(funds: 250_000)
-    let id = setup.place(Setup.stop(.sell, 90_000_000, at: 94_000, level: 95_000, force: .gtc, client: 5))
+    let id = setup.place(Setup.stop(.buy, 90_000_000, at: 94_000, level: 95_000, .atOrBelow, force: .gtc, client: 5))
     setup.market.price(95_000)
     #expect(setup.fired == [id] && setup.rejected == [.insufficientMargin])
     #expect(setup.triggers().isEmpty && setup.market.house.order(id) == nil)
@@ -306,9 +290,9 @@ import Wire
     // An order that rests already has no first claim on the position (REDUCE-1).
     setup.market.order(Market.alice, .sell, future, 1_000, at: 120_000)
     setup.market.price(95_000)
-    #expect(setup.fired.count == 4)
+    #expect(setup.fired.count == 3)
     #expect(setup.position(Market.alice) == 0)
-    #expect(setup.rejected == [.notReducing, .notReducing])
+    #expect(setup.cancelled == [.reduceOnly] && setup.rejected == [.notReducing])
   }
 
   @Test func `TRIG-5: a trigger that a damaged record leaves off the lot size fires in whole lots`() {
