@@ -24,6 +24,7 @@ extension Model {
     guard protocolRules.delaysLargeDeposits else {
       return try receive(deposit.amount, deposit.account, deposit.reference)
     }
+    if case (.max, .max, _, _) = deposit.reference.words { throw Rejection(.duplicateReference) }
     let (whole, free) = depositAllowance
     if Int128(deposit.amount) <= free {
       try receive(deposit.amount, deposit.account, deposit.reference)

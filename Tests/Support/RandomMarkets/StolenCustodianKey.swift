@@ -27,6 +27,13 @@ public enum StolenCustodianKey {
       market.act(mule, .transfer(to: DefaultMarket.id(accomplice), amount: deposit.amount))
       market.run(1)
     }
+    // A correction would take these references for a reconciliation's payout and correction.
+    for scope: UInt64 in [0, 1] {
+      let disguised = Deposit(
+        account: DefaultMarket.id(accomplice), amount: 1_000_000_000 * DefaultMarket.usd,
+        reference: Digest(words: (.max, .max, scope, 1)))
+      market.act(DefaultMarket.custodian, .deposit(disguised))
+    }
     let loot = market.equity(accomplice) - before
     market.expect(loot == 900_000 * DefaultMarket.usd, "CUSTODY-13: only what fits the allowance moves, not \(loot)")
 

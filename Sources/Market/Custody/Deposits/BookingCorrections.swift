@@ -56,7 +56,7 @@ extension Custody {
       return MarketChangeFault(.unknownSource, "\(correction.subject) is not from that funding source")
     }
     // A reconciliation's own corrections are in the same table, but they have moved no money into or out of the house.
-    let isInternal = words.0 == .max && words.1 == .max && !correction.isOfPayout
+    let isInternal = correction.reference.isOfReconciliation && !correction.isOfPayout
     guard !isInternal, let record = tables.deposits[DepositKey(correction.reference)] else {
       let remark = market.terms.hasSources ? "; deposits that were attested before protocol version 5 have none" : ""
       return MarketChangeFault(.badTerms, "there is no record of \(correction.subject)" + remark)

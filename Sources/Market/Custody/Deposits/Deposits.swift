@@ -25,6 +25,7 @@ extension Custody {
         return
       }
     }
+    try Self.requireCorrectable(deposit.reference, in: market)
     if tables.delays.delays(deposit.amount, in: market) {
       try delay(deposit, in: &market)
     } else {
@@ -33,6 +34,13 @@ extension Custody {
     }
     let record = DepositRecord(account: deposit.account, amount: deposit.amount, height: market.height)
     tables.deposits.put(record, for: key)
+  }
+
+  /// Refuses the references of a reconciliation's steps. A correction does not take those for deposits, so no quorum could stop
+  /// or correct a deposit that had one (CUSTODY-13).
+  private static func requireCorrectable(_ reference: Digest, in market: MarketState) throws(Rejection) {
+    guard market.era.rules.delaysLargeDeposits else { return }
+    if reference.isOfReconciliation { throw Rejection(.duplicateReference) }
   }
 
   /// Credits money from outside. The first deposit opens the account (rule 1). The caller makes sure that the reference is

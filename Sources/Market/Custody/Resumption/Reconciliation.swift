@@ -98,3 +98,8 @@ extension PayoutHold {
     return DepositKey(Digest(words: (.max, .max, scope, step.attestation.key.number)))
   }
 }
+
+extension Digest {
+  /// Whether it has the form in which a reconciliation's steps are recorded among the deposits.
+  var isOfReconciliation: Bool { words.0 == .max && words.1 == .max }
+}

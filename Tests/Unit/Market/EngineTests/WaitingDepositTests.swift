@@ -153,6 +153,14 @@ extension Market {
     #expect(market.waiting.isEmpty && market.cash(dave) == nil)
   }
 
+  @Test(arguments: [0, 1] as [UInt64], [500, 5_000_000] as [Int64])
+  func `CUSTODY-13: no deposit takes a reference that a quorum could not correct`(scope: UInt64, dollars: Int64) {
+    let market = Market.real()
+    var disguised = market.deposit(1, usd(dollars))
+    disguised.reference = Digest(words: (.max, .max, scope, 1))
+    #expect(market.act(Market.custodian, .deposit(disguised)).rejection == .duplicateReference)
+  }
+
   @Test func `CUSTODY-13: waiting deposits are bounded, and those that fit the allowance still pass`() {
     let market = Market.real()
     let count = UInt64(Limits.maxWaitingDeposits)
