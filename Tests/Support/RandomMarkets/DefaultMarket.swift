@@ -36,7 +36,8 @@ public final class DefaultMarket {
   public init(
     traders: Int = 6, index: Price = 100_000 * usd, hours: Int64 = 96, hasModel: Bool = true,
     trading: TradingRules = TradingRules(),
-    custody: CustodyTerms? = nil, configure: (inout LiquidationParameters) -> Void = { _ in }
+    custody: CustodyTerms? = nil, version: ProtocolVersion = newestProtocolVersion,
+    configure: (inout LiquidationParameters) -> Void = { _ in }
   ) {
     var rules = LiquidationParameters()
     rules.insurance = 105_000 * Self.usd
@@ -49,8 +50,8 @@ public final class DefaultMarket {
       liquidation: rules, trading: trading, custody: custody)
     self.index = index
     expiry = Self.start + hours * Duration64.hour
-    engine = ClearingHouse(genesis: genesis, chain: .zero)
-    model = hasModel ? Model(genesis: genesis, chain: .zero) : nil
+    engine = ClearingHouse(genesis: genesis, chain: .zero, version: version)
+    model = hasModel ? Model(genesis: genesis, chain: .zero, version: version) : nil
     var changes: [RecordChange] = []
     engine.sealGenesis(into: &changes)
   }

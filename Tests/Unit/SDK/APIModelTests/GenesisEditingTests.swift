@@ -103,6 +103,18 @@ import Wire
     }
   }
 
+  @Test func `Z1: a new genesis states the lower basis weight, and one that omits it keeps the higher`() throws {
+    var file = try made()
+    try file.add(validator(3, port: 1))
+    file.protectPrices()
+    #expect(try file.genesis().market.risk.basis == 250_000)
+    file.risk?.basisPpm = nil
+    let omitted = try file.genesis()
+    file.risk?.basisPpm = 500_000
+    #expect(try file.genesis().chain == omitted.chain)
+    #expect(GenesisFile.Risk(forNewNetworkAt: 6) == nil)
+  }
+
   @Test func `CUSTODY-10: a lone custodian has limits from version 4, and their lack is a warning`() throws {
     var file = try made()
     try file.add(validator(3, port: 1))

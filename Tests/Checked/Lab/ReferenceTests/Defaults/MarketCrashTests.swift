@@ -27,9 +27,11 @@ import Testing
 
   /// The maker bids 0.05 % under the mark, for `depth` lots a second. Each leveraged account holds 100 contracts.
   /// Each hedged account also holds `dust` lots of another call.
-  private func run(_ path: [Price], depth: Quantity, dust: Quantity = 0) -> Outcome {
+  private func run(
+    _ path: [Price], depth: Quantity, dust: Quantity = 0, version: ProtocolVersion = newestProtocolVersion
+  ) -> Outcome {
     let (maker, hedged, leveraged) = (1, [2, 3], 4..<10)
-    let market = DefaultMarket(traders: 10, index: path[0], hasModel: false) {
+    let market = DefaultMarket(traders: 10, index: path[0], hasModel: false, version: version) {
       $0.insurance = 200 * path[0]
     }
     market.liftGapAllowance()
@@ -102,6 +104,17 @@ import Testing
       #expect(result.defaults == 0 && result.kept >= 100, "\(result)")
     }
     expectCheapClosing(afterGap(path))
+  }
+
+  @Test(needsRecordedCrashes, arguments: recordedCrashes)
+  func recordedCrashLeavesNoMoreDebtThanTheVersionBefore(file: String) throws {
+    let path = try recordedPath(in: file)
+    let crashes: [([Price], Quantity)] = [(afterGap(path), 10_000), (path, 100), (afterGap(path), 100), (path, 10_000)]
+    for (prices, depth) in TestVolume.first(2, of: crashes) {
+      let before = run(prices, depth: depth, version: newestProtocolVersion - 1)
+      let now = run(prices, depth: depth)
+      #expect(now.debt <= before.debt && now.cost <= before.cost, "\(depth): \(now), but before \(before)")
+    }
   }
 
   @Test(needsRecordedCrashes, arguments: recordedCrashes)
