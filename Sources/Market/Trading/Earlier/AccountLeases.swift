@@ -49,13 +49,17 @@ extension EarlierRules {
 }
 
 extension Trading {
-  /// The upgrade to version 7. The state does not say which key set an account's lease, so each key that may trade gets a copy.
+  /// The upgrade to version 7. The state does not say which key set an account's lease, so each key gets a copy that may trade
+  /// or still has orders.
   public mutating func handLeasesToKeys(in market: MarketState) {
     guard market.era.leasesBelongToKeys else { return }
     for account in tables.leases.sortedKeys() {
       guard let lease = tables.leases.remove(account) else { continue }
       var keys = Set(market.validDelegations(of: account.id).filter { $0.scope.contains(.trade) }.map(\.key))
       keys.insert(PublicKey(words: market.ownerID(of: account.id).words))
+      for id in orderNumbers(of: account.id, in: market).sorted() where keys.count < Limits.maxLeases {
+        if let signer = tables.signers[id] { keys.insert(signer) }
+      }
       storeLeases(keys.sorted().map { KeyLease(key: $0, span: lease.span, until: lease.until) }, of: account)
     }
   }

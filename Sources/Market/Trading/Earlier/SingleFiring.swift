@@ -25,7 +25,7 @@ extension EarlierRules {
 
 extension Trading {
   fileprivate mutating func fireOnce(in market: inout MarketState) {
-    let due = reachedTriggers(withTakeProfits: true, in: market).filter { reached in
+    let due = reachedTriggers(withLingering: true, in: market).filter { reached in
       tables.triggers[OrderKey(reached.id)].map(takesOrder(of:)) == true
     }
     let selected = Self.shareTurns(Limits.maxTriggersFired, among: due.map(\.account), in: market).map { due[$0] }
@@ -37,6 +37,17 @@ extension Trading {
   /// Whether the trigger has a quantity yet, and its instrument's state admits this kind of order.
   func takesOrder(of record: TriggerRecord) -> Bool {
     record.order.quantity > 0 && tables.instruments[record.order.instrument]?.state.takes(record.firedOrder) == true
+  }
+
+  /// Cancels the partner trigger and the parent order. They go first, so that the new order's margin check does not
+  /// count them (TRIG-6).
+  private mutating func cancelAlternatives(to record: TriggerRecord, in market: inout MarketState) {
+    if let partner = tables.triggers[OrderKey(record.partner)] {
+      cancelTrigger(record.partner, partner, .linked, in: &market)
+    }
+    if let parent = tables.orders[OrderKey(record.parent)] {
+      cancelOrder(record.parent, parent, .linked, in: &market)
+    }
   }
 
   private mutating func fireOnce(_ id: OrderID, at price: Price, in market: inout MarketState) {

@@ -19,6 +19,8 @@ private struct Attempt {
   var filled: Quantity = 0
   /// The work that it cost, if it was refused and traded nothing. Otherwise 0.
   var wastedWork: Int = 0
+  /// Whether the exit has lost lots or has become reduce-only.
+  var hasNewTerms: Bool = false
 }
 
 extension Trading {
@@ -89,7 +91,7 @@ extension Trading {
 
   private mutating func attemptStop(_ id: OrderID, at place: OrderPlace, in market: inout MarketState) -> Attempt {
     let result = attempt(id, at: place, in: &market)
-    if result.filled > 0, let stop = tables.triggers[OrderKey(id)] { Self.announceRetry(of: id, stop, in: &market) }
+    if result.hasNewTerms, let stop = tables.triggers[OrderKey(id)] { Self.announceRetry(of: id, stop, in: &market) }
     return result
   }
 
@@ -102,11 +104,9 @@ extension Trading {
     market.emit(.triggerFired(id, account: exit.account, instrument: exit.order.instrument, price: price))
     let afterFiring = market.totals.nextEvent
     let result = attempt(id, at: place, in: &market)
-    if market.totals.nextEvent == afterFiring {
-      market.log.discardEvents(after: logPosition)
-    } else {
-      announceTerms(of: id, in: &market)
-    }
+    let hasActed = market.totals.nextEvent != afterFiring
+    if !hasActed { market.log.discardEvents(after: logPosition) }
+    if hasActed || result.hasNewTerms { announceTerms(of: id, in: &market) }
     return result
   }
 
@@ -120,7 +120,7 @@ extension Trading {
     let side = exit.order.side
     if exit.order.quantity <= exitLots(side, at: place, in: market) { exit.order.reduceOnly = true }
     let alternativeLots = tables.orders[OrderKey(exit.parent)]?.remaining ?? 0
-    let result = sendOrders(of: id, exit, at: place, in: &market)
+    var result = sendOrders(of: id, exit, at: place, in: &market)
     let mayReverse = !exit.order.reduceOnly
 
     exit.order.quantity -= result.filled
@@ -129,14 +129,13 @@ extension Trading {
     if result.filled > 0 { exit.attempts.noteTrade(of: result.filled) }
     if result.wastedWork > 0 { exit.attempts.noteRefusal(at: market.now) }
     if !tables.orders.contains(OrderKey(exit.parent)) { exit.parent = 0 }
-    if !exit.isTakeProfit {
-      // Later attempts can come long after the price was at the level, and must not open a position then.
-      exit.fired = exit.fired ?? market.now
-      exit.order.reduceOnly = true
-      exit.order.quantity = min(unfilled, closable)
-    }
+    if !exit.isTakeProfit { exit.fired = exit.fired ?? market.now }
+    // Later attempts can come long after the price was first at the level, and must not open a position then.
+    exit.order.reduceOnly = true
+    exit.order.quantity = min(unfilled, closable)
+    result.hasNewTerms = exit.order != stored.order
 
-    if unfilled == 0 || closable == 0 && exit.order.reduceOnly {
+    if exit.order.quantity == 0 {
       removeTrigger(id, stored, in: market)
       releaseNames(of: id, exit, in: &market)
       if mayReverse, unfilled > 0 {
@@ -163,6 +162,8 @@ extension Trading {
   ) -> Attempt {
     var order = exit.immediateOrder
     if order.reduceOnly { order.quantity = min(order.quantity, exitLots(order.side, at: place, in: market)) }
+    // A quantity is in whole lots unless a stored record is damaged.
+    order.quantity -= order.quantity % max(1, record(of: place.instrument, in: market).lot)
     var result = Attempt()
     var work = 0
     var fillsLeft = Limits.maxFillsPerOrder

@@ -26,9 +26,9 @@ extension Trading {
   /// The caller has opened an internal transaction.
   public mutating func fireTriggers(in market: inout MarketState) {
     guard market.era.guardsPositions else { return EarlierRules.fireTriggers(of: &self, in: &market) }
-    // A take-profit can stay at its level for long. Looking at it in every block would cost work that nobody pays for.
+    // Some triggers stay at their levels for long. Looking at them in every block would cost work that nobody pays for.
     let hasNewPrices = market.totals.rounds != market.block.roundsBefore
-    let reached = reachedTriggers(withTakeProfits: hasNewPrices, in: market)
+    let reached = reachedTriggers(withLingering: hasNewPrices, in: market)
     market.block.charge(work: reached.count)
 
     var due: [ReachedTrigger] = []
@@ -54,9 +54,9 @@ extension Trading {
   // MARK: Selection
 
   /// The waiting triggers whose levels have been reached on good prices, ascending by number.
-  func reachedTriggers(withTakeProfits: Bool, in market: MarketState) -> [ReachedTrigger] {
+  func reachedTriggers(withLingering: Bool, in market: MarketState) -> [ReachedTrigger] {
     var reached: [ReachedTrigger] = []
-    for (key, queue) in triggerQueues.queues where withTakeProfits || !key.isTakeProfit {
+    for (key, queue) in triggerQueues.queues where withLingering || !key.canLinger {
       guard let number = market.marks.numbers[key.instrument], mayFireTriggers(of: number, in: market),
         let price = market.referencePrice(of: number, key.source)
       else { continue }
@@ -80,6 +80,8 @@ extension Trading {
 
   /// Whether the trigger has a quantity, and its instrument's state admits the kind of order that it would send.
   private func canFire(_ trigger: TriggerRecord, at place: OrderPlace, in market: MarketState) -> Bool {
+    let isSetAside = trigger.isTakeProfit || trigger.attempts.refusals > 0
+    if isSetAside, awaitsPosition(trigger, at: place, in: market) { return false }
     let order = closesPosition(trigger, at: place, in: market) ? trigger.immediateOrder : trigger.firedOrder
     return order.quantity > 0 && record(of: place.instrument, in: market).state.takes(order)
   }
@@ -90,6 +92,13 @@ extension Trading {
     (trigger.order.reduceOnly || trigger.order.suitsExit) && exitLots(trigger.order.side, at: place, in: market) > 0
   }
 
+  /// Whether a reduce-only trigger has nothing to close yet, but its account has an order that would open the position. In a
+  /// gap the stop's level is reached before anybody has taken that order, and the stop must still be there afterwards (TRIG-5).
+  func awaitsPosition(_ trigger: TriggerRecord, at place: OrderPlace, in market: MarketState) -> Bool {
+    trigger.order.reduceOnly && exitLots(trigger.order.side, at: place, in: market) == 0
+      && market.portfolios.orders(place.account, place.instrument).has(trigger.order.side.opposite)
+  }
+
   // MARK: Firing
 
   private mutating func fire(_ id: OrderID, at price: Price, in market: inout MarketState) {
@@ -97,6 +106,12 @@ extension Trading {
     guard let record = tables.triggers[OrderKey(id)], let place = Self.place(of: record, in: market),
       canFire(record, at: place, in: market)
     else { return }
+    if awaitsPosition(record, at: place, in: market) {
+      // As a refused stop, it is looked at only after rounds from now on.
+      var waiting = record
+      waiting.attempts.noteRefusal(at: market.now)
+      return replaceTrigger(id, record, with: waiting)
+    }
     let isExit = closesPosition(record, at: place, in: market)
     // An earlier trigger has given this take-profit a position, so it takes its turn after the next round.
     if isExit, record.isTakeProfit { return }
@@ -107,19 +122,8 @@ extension Trading {
     removeTrigger(id, record, in: market)
     // It has nothing to close, so it cannot have traded in its partner's place (REDUCE-5).
     guard !record.order.reduceOnly else { return reject(id, record, .notReducing, in: &market) }
-    cancelAlternatives(to: record, in: &market)
+    cancelPartners(ofEntry: record, in: &market)
     placeOrder(of: id, record, at: place, in: &market)
-  }
-
-  /// Cancels the partner trigger and the parent order. They go first, so that the new order's margin check does not
-  /// count them (TRIG-6).
-  mutating func cancelAlternatives(to record: TriggerRecord, in market: inout MarketState) {
-    if let partner = tables.triggers[OrderKey(record.partner)] {
-      cancelTrigger(record.partner, partner, .linked, in: &market)
-    }
-    if let parent = tables.orders[OrderKey(record.parent)] {
-      cancelOrder(record.parent, parent, .linked, in: &market)
-    }
   }
 
   /// Submits the order of a trigger that has left the table. It is validated like any other (TRIG-5).

@@ -69,7 +69,16 @@ extension Trading {
     }
   }
 
-  // MARK: Partners follow an exit
+  // MARK: Partners follow a trigger
+
+  /// Cancels an entry's partners before it places its order, so that its margin check does not count them. A reduce-only
+  /// trigger stays, because the entry may never trade (TRIG-6).
+  mutating func cancelPartners(ofEntry entry: TriggerRecord, in market: inout MarketState) {
+    if let partner = tables.triggers[OrderKey(entry.partner)], !partner.order.reduceOnly {
+      cancelTrigger(entry.partner, partner, .linked, in: &market)
+    }
+    if let order = tables.orders[OrderKey(entry.parent)] { cancelOrder(entry.parent, order, .linked, in: &market) }
+  }
 
   /// Takes the lots that an exit has traded from its partner trigger, or from the order to which it is the alternative. A
   /// bracket's entry is cancelled instead (REDUCE-5).

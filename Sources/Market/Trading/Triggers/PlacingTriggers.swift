@@ -35,6 +35,8 @@ extension Trading {
     let lots = linked.kind == .oneCancelsOther ? taker.remaining : lotsOpened(by: taker, in: market)
     // An order that has ended already may leave the triggers nothing to do.
     guard taker.rests || lots > 0 else { return }
+    // It may also have closed the very position that they are to guard (REDUCE-6).
+    noteIfClosed(by: taker.side.sign * taker.filled, at: (account, taker.instrument), in: market)
 
     let parent: OrderID = taker.rests ? taker.id : 0
     let ids = addLinkedTriggers(

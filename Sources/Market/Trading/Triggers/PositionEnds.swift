@@ -25,7 +25,8 @@ extension Trading {
     noteIfClosed(by: 0 - lots, at: (giver, number), in: market)
   }
 
-  private mutating func noteIfClosed(by lots: Quantity, at place: OrderPlace, in market: borrowing MarketState) {
+  /// The same for one party, whether or not anybody has an exit yet.
+  mutating func noteIfClosed(by lots: Quantity, at place: OrderPlace, in market: borrowing MarketState) {
     guard market.era.guardsPositions, !Mutant.has(.exitOutlivesPosition) else { return }
     let after = market.portfolios.held(place.account, place.instrument)
     let before = after &- lots

@@ -6,12 +6,13 @@ import MarketState
 import Primitives
 
 struct TriggerQueues: Sendable {
-  /// Identifies a queue: the stops, or the take-profits, of one instrument that watch the same price in the same direction.
+  /// Identifies a queue: the triggers of one instrument that watch the same price in the same direction.
   struct Key: Hashable, Sendable {
     var instrument: InstrumentID
     var source: TriggerSource
     var condition: TriggerCondition
-    var isTakeProfit: Bool
+    /// Whether they can stay at their levels for long, as take-profits do and stops that wait for their position.
+    var canLinger: Bool
   }
 
   struct Entry: Sendable {
@@ -48,7 +49,7 @@ struct TriggerQueues: Sendable {
 
   /// Follows a change of a trigger's record.
   mutating func move(_ id: OrderID, from old: TriggerRecord, to new: TriggerRecord) {
-    guard (old.stage, old.level) != (new.stage, new.level) else { return }
+    guard (old.stage, old.queueKey, old.level) != (new.stage, new.queueKey, new.level) else { return }
     let wasKnown = leave(id, old)
     invariant(wasKnown, "a trigger has changed that was in no index")
     enter(id, new)
@@ -120,8 +121,8 @@ struct TriggerQueues: Sendable {
     var found = fired[instrument, default: []] + dormant[instrument, default: []]
     for source in [TriggerSource.mark, .index] {
       for condition in [TriggerCondition.atOrAbove, .atOrBelow] {
-        for isTakeProfit in [false, true] {
-          let key = Key(instrument: instrument, source: source, condition: condition, isTakeProfit: isTakeProfit)
+        for canLinger in [false, true] {
+          let key = Key(instrument: instrument, source: source, condition: condition, canLinger: canLinger)
           found.append(contentsOf: queues[key, default: []].map(\.id))
         }
       }
@@ -143,6 +144,7 @@ extension TriggerRecord {
   }
 
   fileprivate var queueKey: TriggerQueues.Key {
-    TriggerQueues.Key(instrument: order.instrument, source: source, condition: condition, isTakeProfit: isTakeProfit)
+    let canLinger = isTakeProfit || attempts.refusals > 0
+    return TriggerQueues.Key(instrument: order.instrument, source: source, condition: condition, canLinger: canLinger)
   }
 }
