@@ -84,7 +84,8 @@ struct FiguresLookup {
     case .linked(let linked): return linked.triggers.first?.order.instrument
     case .amend(let amend):
       guard let id = number(of: amend.order, in: clearing) else { return nil }
-      return clearing.order(id)?.instrument ?? clearing.trading.tables.triggers[OrderKey(id)]?.order.instrument
+      if let order = clearing.order(id) { return order.instrument }
+      return clearing.trading.tables.triggers[OrderKey(id)]?.order.instrument
     default: return nil
     }
   }
