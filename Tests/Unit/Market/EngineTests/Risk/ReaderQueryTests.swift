@@ -41,17 +41,18 @@ import Testing
 
   @Test func `LIQ-8 A backstop is missing while positions are leveraged and no provider has capacity`() {
     let venue = RiskMarket()
+    func lacksBackstop() -> Bool { venue.market.house.lacksBackstop() }
     venue.trade(bob, 1_000, btc)
-    #expect(!venue.market.house.lacksBackstop())
+    #expect(!lacksBackstop())
     venue.trade(alice, 1_000, btc)
-    #expect(venue.market.house.lacksBackstop())
+    #expect(lacksBackstop())
     #expect(venue.act(carol, .backstop(limit: usd(50_000))) == nil)
-    #expect(!venue.market.house.lacksBackstop())
+    #expect(!lacksBackstop())
     // An offer costs nothing, so one without money behind it does not count.
     #expect(venue.withdraw(carol, 1_000_000) == nil)
-    #expect(venue.market.house.lacksBackstop())
+    #expect(lacksBackstop())
     venue.trade(alice, -1_000, btc)
-    #expect(!venue.market.house.lacksBackstop())
+    #expect(!lacksBackstop())
   }
 
   @Test func aPageOfWithdrawalsHasTheLowestNumbersWhereverTheyAreStored() {
