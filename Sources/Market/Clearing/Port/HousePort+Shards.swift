@@ -154,7 +154,8 @@ extension HousePort {
     }
   }
 
-  /// SHARD-2: a committee must not defeat a forced action by delaying it until its prices are stale.
+  /// SHARD-2: a committee's delay does not make a forced action's prices too old. If the delay has left a step open, though, no
+  /// position can change hands in it (rule 19).
   private mutating func judgingPrices(
     at moment: Timestamp?, for account: AccountIndex, _ body: (inout ClearingHouse) throws(Rejection) -> Void
   )

@@ -48,7 +48,7 @@ import Testing
     #expect(market.act(Market.validators[0], .observe(far)).rejection == .badObservation)
   }
 
-  @Test func `Rule 19: the staleness ladder: three seconds, ten, sixty`() {
+  @Test func `Rule 19: the staleness ladder: three seconds, and sixty`() {
     let market = Market()
     market.order(Market.alice, .sell, call, 500, at: 2_000)
     market.order(Market.bob, .buy, call, 500, at: 2_000)
@@ -56,13 +56,10 @@ import Testing
     #expect(market.order(Market.alice, .sell, call, 100, at: 2_000)?.state == .open)
     market.time += second
     #expect(market.order(Market.alice, .sell, call, 100, at: 2_000)?.error == .stalePrice)
-    #expect(market.order(Market.bob, .sell, call, 100, at: 2_500)?.state == .open)
-    market.time += 7 * second
-    market.submit()
     #expect(market.house.instrument(call)?.state == .cancelOnly)
     #expect(market.order(Market.bob, .sell, call, 100, at: 2_500)?.error == .stalePrice)
     #expect(market.act(Market.bob, .cancel(.all)).status == .executed)
-    market.time += 50 * second
+    market.time += 57 * second
     #expect(market.house.instrument(call)?.state == .cancelOnly)
     market.submit()
     #expect(market.house.instrument(call)?.state == .halted)
@@ -70,21 +67,21 @@ import Testing
     #expect(market.house.instrument(call)?.state == .open)
   }
 
-  @Test func `Rules 19 and 24: orders reduce a position together, not each by itself`() {
+  @Test func `Rule 24: orders reduce a position together, not each by itself`() {
     let market = Market()
     market.order(Market.alice, .sell, call, 500, at: 2_000)
     market.order(Market.bob, .buy, call, 500, at: 2_000)
-    market.time += 5 * second
+    market.act(Market.authority, .setState(call, .reduceOnly))
     for (trader, side, price) in [(Market.alice, Side.buy, 1_000), (Market.bob, .sell, 3_000)]
       as [(PublicKey, Side, Int64)]
     {
       #expect(market.order(trader, side, call, 300, at: price)?.state == .open)
-      #expect(market.order(trader, side, call, 300, at: price)?.error == .stalePrice)
+      #expect(market.order(trader, side, call, 300, at: price)?.error == .notReducing)
       #expect(market.order(trader, side, call, 200, at: price)?.state == .open)
     }
   }
 
-  @Test func `Y5: what few or divided validators say is good for less risk only`() {
+  @Test func `Y5: what few or divided validators say is good for no order`() {
     let market = Market()
     let order = { market.order(Market.alice, .buy, call, 100, at: 2_000) }
     let confidence = { market.house.oracle().feeds.first?.confidence }
