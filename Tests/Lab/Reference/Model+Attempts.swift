@@ -25,6 +25,14 @@ extension Trigger {
     return sent
   }
 
+  /// Whether it is looked at only after a round of prices.
+  var lingers: Bool { isTakeProfit || refusals > 0 }
+
+  mutating func pause(at time: Timestamp) {
+    refusals = min(6, refusals + 1)
+    pausedUntil = time + [1, 2, 4, 8, 16, 32][refusals - 1] * Model.second
+  }
+
   var suitsExit: Bool { order.timeInForce != .fok && !order.postOnly && order.display == 0 }
 }
 
@@ -39,7 +47,7 @@ extension Model {
     for (id, trigger) in state.triggers.sorted(by: { $0.key < $1.key }) where mayAct(trigger) {
       let makesAttempts = trigger.fired != nil || trigger.isTakeProfit && closesPosition(trigger)
       if !makesAttempts {
-        if hasNewRounds || !trigger.isTakeProfit, isAccepted(trigger) { due.append(id) }
+        if hasNewRounds || !trigger.lingers, isAccepted(trigger) { due.append(id) }
       } else if hasNewRounds, trigger.pausedUntil <= state.timestamp, acceptablePrice(for: trigger) != nil {
         ready.append(id)
       }
@@ -68,7 +76,15 @@ extension Model {
     (trigger.order.reduceOnly || trigger.suitsExit) && closable(trigger.order, by: trigger.account) > 0
   }
 
+  /// TRIG-5: it has nothing to close, but an order of its account would open the position.
+  func awaitsPosition(_ trigger: Trigger) -> Bool {
+    let order = trigger.order
+    return order.reduceOnly && closable(order, by: trigger.account) == 0
+      && state.ordersOf(trigger.account).contains { $0.instrument == order.instrument && $0.side != order.side }
+  }
+
   private func isAccepted(_ trigger: Trigger) -> Bool {
+    if trigger.lingers, awaitsPosition(trigger) { return false }
     let order = closesPosition(trigger) ? trigger.immediate : trigger.sent
     return order.quantity > 0 && state.instruments[order.instrument]?.state.takes(order) == true
   }
@@ -89,6 +105,11 @@ extension Model {
 
   private mutating func fireStopOrEntry(_ id: OrderID) {
     guard let trigger = state.triggers[id], isAccepted(trigger) else { return }
+    if awaitsPosition(trigger) {
+      let time = state.timestamp
+      state.triggers[id]?.pause(at: time)
+      return
+    }
     if closesPosition(trigger) {
       guard !trigger.isTakeProfit else { return }
       if trigger.kind == .oneTriggersOther, let entry = state.orders[trigger.parent] { remove(entry, .linked) }
@@ -102,7 +123,7 @@ extension Model {
       return state.emit(
         .triggerRejected(id, account: trigger.account, instrument: trigger.order.instrument, .notReducing))
     }
-    drop(trigger.partner, .linked)
+    if state.triggers[trigger.partner]?.order.reduceOnly == false { drop(trigger.partner, .linked) }
     if let order = state.orders[trigger.parent] { remove(order, .linked) }
     placeOrder(of: id, trigger)
   }
@@ -120,24 +141,27 @@ extension Model {
 
   private mutating func attemptAfterRound(_ id: OrderID) {
     guard let exit = state.triggers[id], closesPosition(exit) else { return }
-    guard exit.isTakeProfit else {
-      if attempt(id) > 0 { announceRetry(id) }
-      return
-    }
-    emitFiring(id, exit)
+    if exit.isTakeProfit { emitFiring(id, exit) }
     let count = state.events.count
     attempt(id)
-    guard state.events.count == count else { return announce(id) }
-    // An attempt that does nothing leaves no event.
-    state.events.removeLast()
-    state.nextEvent -= 1
+    let hasActed = state.events.count > count
+    let hasNewTerms = state.triggers[id]?.order != exit.order
+    guard exit.isTakeProfit else {
+      if hasNewTerms { announceRetry(id) }
+      return
+    }
+    if !hasActed {
+      // An attempt that does nothing does not count as a firing.
+      state.events.removeLast()
+      state.nextEvent -= 1
+    }
+    if hasActed || hasNewTerms { announce(id) }
   }
 
-  /// Returns the lots that have traded.
-  @discardableResult private mutating func attempt(_ id: OrderID) -> Quantity {
+  private mutating func attempt(_ id: OrderID) {
     // Its linked order may shrink or go meanwhile, which must not change the exit.
-    guard var exit = state.triggers.removeValue(forKey: id) else { return 0 }
-    if exit.isTakeProfit || exit.order.quantity <= closable(exit.order, by: exit.account) {
+    guard var exit = state.triggers.removeValue(forKey: id) else { return }
+    if exit.order.quantity <= closable(exit.order, by: exit.account) {
       exit.order.reduceOnly = true
     }
     let mayReverse = !exit.order.reduceOnly
@@ -150,12 +174,11 @@ extension Model {
     if traded > 0 {
       (exit.refusals, exit.pausedUntil) = (0, 0)
     } else if isRefused {
-      exit.refusals = min(6, exit.refusals + 1)
-      exit.pausedUntil = state.timestamp + [1, 2, 4, 8, 16, 32][exit.refusals - 1] * Self.second
+      exit.pause(at: state.timestamp)
     }
     if state.orders[exit.parent] == nil { exit.parent = 0 }
     exit.order.reduceOnly = true
-    exit.order.quantity = exit.isTakeProfit ? left : min(left, position)
+    exit.order.quantity = min(left, position)
     if !exit.isTakeProfit { exit.fired = exit.fired ?? state.timestamp }
 
     state.triggers[id] = exit
@@ -165,7 +188,6 @@ extension Model {
         .orderCancelled(id, account: exit.account, instrument: exit.order.instrument, remaining: left, .timeInForce))
     }
     if position == 0 || traded > 0 { shrinkPartners(of: exit, by: position == 0 ? .max : traded, offered: offered) }
-    return traded
   }
 
   /// One order for each acceptable price, until one leaves its price in the book. (The generator has no 500 fills.)

@@ -93,11 +93,11 @@ extension Model {
       guard let old = state.triggers[id] else { continue }
       var new = old
       let position = closable(old.order, by: old.account)
-      if old.parent != 0 && old.kind == .oneTriggersOther || old.order.quantity <= position {
-        new.order.reduceOnly = true
-      }
+      let isInBracket = old.parent != 0 && old.kind == .oneTriggersOther
+      if isInBracket { new.order.quantity = min(old.order.quantity, position) }
+      if new.order.quantity <= position { new.order.reduceOnly = true }
       if old.isTakeProfit { new.fired = nil }
-      if new.fired != nil, position == 0 {
+      if new.order.reduceOnly, position == 0, old.fired != nil || !awaitsPosition(new) {
         drop(id, .reduceOnly)
       } else if new != old {
         state.triggers[id] = new
@@ -108,7 +108,9 @@ extension Model {
       let traders = (state.delegations[account] ?? [:]).keys.filter {
         delegation(account, $0)?.scope.contains(.trade) == true
       }
-      for key in traders + [PublicKey(words: owner(account).words)] {
+      let open = state.ordersOf(account).map(\.id) + state.triggers.filter { $0.value.account == account }.keys
+      let signers = open.compactMap { state.orderSigners[$0] }
+      for key in traders + signers + [PublicKey(words: owner(account).words)] {
         state.keyLeases[account, default: [:]][key] = lease
       }
     }

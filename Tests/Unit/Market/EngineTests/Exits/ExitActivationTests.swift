@@ -22,12 +22,28 @@ import Testing
     setup.place(Setup.stop(.buy, 1_000, at: 106_000, level: 105_000))
     setup.link(
       .oneTriggersOther, setup.limit(.buy, 1_000, at: 99_000), Setup.stop(.sell, 1_000, at: 94_000, level: 95_000))
-    setup.place(Setup.stopLoss(1_000, level: 95_000), by: Market.carol)
     upgrade()
     #expect(setup.triggers().map(\.order.reduceOnly) == [true, false, false, true])
-    #expect(setup.triggers(Market.carol).count == 1)
     setup.trade(-10_000)
     #expect(setup.guarded == [10_001, 1_000, 0])
+  }
+
+  @Test(arguments: [true, false])
+  func `REDUCE-6: the upgrade ends an exit without a position, unless an order would open one`(hasEntry: Bool) {
+    setup.place(Setup.stopLoss(10_000, level: 95_000))
+    setup.trade(-10_000)
+    if hasEntry { setup.market.order(Market.alice, .buy, setup.future, 10_000, at: 99_000) }
+    upgrade()
+    #expect(setup.guarded == (hasEntry ? [10_000] : []))
+  }
+
+  @Test func `REDUCE-6: the upgrade cuts a bracket's exit to the position that is left`() {
+    setup.trade(-10_000)
+    setup.link(.oneTriggersOther, setup.limit(.buy, 5_000, at: 99_000), Setup.stopLoss(5_000, level: 95_000))
+    setup.market.order(Market.bob, .sell, setup.future, 3_000, at: 99_000)
+    setup.trade(-3_000)
+    upgrade()
+    #expect(setup.guarded == [0] && setup.resting == [2_000])
   }
 
   @Test func `REDUCE-2: stops from before the upgrade get their trader out, whatever their orders`() {

@@ -181,13 +181,18 @@ import Testing
     #expect(setup.market.position(Market.alice, put) == 0)
   }
 
-  @Test func `REDUCE-4: a take-profit that is larger than its position does not reverse it`() {
+  @Test(arguments: [(12_000, -2_000), (4_000, 0)] as [(Quantity, Quantity)])
+  func `REDUCE-4: a larger take-profit without the flag reverses a position only in its first attempt`(
+    firstBid: Quantity, end: Quantity
+  ) {
     var target = Setup.target(15_000, level: 105_000)
     target.order.reduceOnly = false
     setup.place(target)
-    setup.bid(20_000, at: 105_000)
-    setup.prices(2, at: 105_000)
-    #expect(setup.held == 0 && setup.guarded == [])
+    for lots in [firstBid, 20_000] {
+      setup.bid(lots, at: 105_000)
+      setup.market.price(105_000)
+    }
+    #expect(setup.held == end && setup.guarded == [])
   }
 
   // MARK: Entries

@@ -84,6 +84,13 @@ import Testing
     #expect(setup.rejected == [.notReducing] && setup.triggers().map(\.id) == [ids[0]])
   }
 
+  @Test func `TRIG-6: an entry that fires leaves a reduce-only partner`() {
+    let offer = Setup.stop(.sell, 10_000, at: 104_000, level: 105_000, .atOrAbove, force: .fok)
+    let ids = setup.link(.oneCancelsOther, nil, stop, offer)
+    setup.market.price(105_000)
+    #expect(setup.rejected == [.cannotFill] && setup.triggers().map(\.id) == [ids[0]])
+  }
+
   // MARK: The end
 
   @Test func `REDUCE-6: a bracket does not sell the next position`() {
@@ -188,6 +195,23 @@ import Testing
     #expect(setup.guarded == [10_000])
     setup.trade(-10_000)
     #expect(setup.guarded == [])
+  }
+
+  @Test func `TRIG-5: a stop whose level a gap reaches before its entry has filled still guards that entry`() {
+    setup.trade(-10_000)
+    setup.market.order(Market.alice, .buy, setup.future, 10_000, at: 99_000)
+    setup.place(stop)
+    setup.prices(2, at: 94_000)
+    fillEntry(10_000, at: 99_000)
+    setup.bid(10_000, at: 93_900)
+    setup.market.price(94_000)
+    #expect(setup.held == 0)
+  }
+
+  @Test func `REDUCE-6: a linked order that closes the position as it arrives leaves no exit`() {
+    setup.bid(10_000, at: 100_000)
+    setup.link(.oneCancelsOther, setup.limit(.sell, 15_000, at: 100_000), Setup.stopLoss(15_000, level: 95_000))
+    #expect(setup.held == 0 && setup.guarded == [] && setup.resting == [])
   }
 
   // MARK: What an exit outlasts
