@@ -115,8 +115,12 @@ class Devnet:
         return Trader(client, key, key.sub_account(number))
 
 
+def is_optimised() -> bool:
+    return Path(os.environ["NOVATION_EXECUTABLE"]).resolve().parent.name != "quick"
+
+
 def require_optimised() -> None:
-    if Path(os.environ["NOVATION_EXECUTABLE"]).resolve().parent.name == "quick":
+    if not is_optimised():
         raise unittest.SkipTest("it belongs to make test-release")
 
 

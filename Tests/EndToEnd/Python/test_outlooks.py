@@ -11,11 +11,10 @@ from typing import Any, ClassVar
 
 import httpx
 from fed_network import FUTURE, FedDevnet
-from local_network import PATIENCE, execute, until
+from local_network import PATIENCE, execute, is_optimised, until
 from novation import Place
 
 OPTIONS = [f"{FUTURE}-{strike}-{kind}" for strike in range(90_000, 110_000, 1_000) for kind in "CP"]
-HEAVY_ORDERS = 400
 # Both kinds of account have more than 64 orders, so they share a thread.
 OTHER_ORDERS = 65
 
@@ -30,8 +29,9 @@ class OutlookTests(unittest.TestCase):
 
     def account_with_orders(self, owner: str, names: list[str], count: int) -> str:
         trader = self.net.new_account(owner, self.net.operator, 20_000)
-        orders = (Place(names[n % len(names)], "buy", "0.01", 5 + 5 * (n // len(names))) for n in range(count))
-        execute(trader, *orders, allow_far_price=True)
+        orders = [Place(names[n % len(names)], "buy", "0.01", 5 + 5 * (n // len(names))) for n in range(count)]
+        for first in range(0, count, 1000):
+            execute(trader, *orders[first : first + 1000], allow_far_price=True)
         return trader.account
 
     def outlook(self, account: str, client: str) -> Any:
@@ -54,7 +54,9 @@ class OutlookTests(unittest.TestCase):
             connection.close()
 
     def test_nothing_is_computed_for_a_client_that_asks_about_32_heavy_accounts_and_leaves(self) -> None:
-        heavy = [self.account_with_orders("alice", OPTIONS, HEAVY_ORDERS) for _ in range(32)]
+        # One outlook must take much longer than the client stays.
+        orders = 4000 if is_optimised() else 400
+        heavy = [self.account_with_orders("alice", OPTIONS, orders) for _ in range(32)]
         other = self.account_with_orders("bob", [FUTURE], OTHER_ORDERS)
         self.ask_and_leave(heavy, "192.0.2.1")
         until(lambda: self.outlook(other, "192.0.2.2"), "the other client's outlook")
