@@ -14,7 +14,7 @@ package final class IntermissionTimer {
   private static let longTurn: Instant = 100 * Duration64.millisecond
   /// An intermission lasts this fraction of the turn before it, since more has arrived during a longer one.
   private static let lengthDivisor: Instant = 16
-  private static let lengths: ClosedRange<Instant> = (250 * Duration64.microsecond)...(25 * Duration64.millisecond)
+  private static let lengths: ClosedRange<Instant> = (250 * Duration64.microsecond)...(100 * Duration64.millisecond)
 
   private let timer: LoopTimer
   private var isRunning: Bool = false

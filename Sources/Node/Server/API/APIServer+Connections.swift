@@ -31,6 +31,11 @@ extension APIServer {
     MaximumAvailableConnections(Self.connectionCount(share: share, info.configuration), logger: log)
   }
 
+  /// How many connections the socket accepts each time that its loop polls. Many clients connect during a long block, and with
+  /// NIO's default of four the last of them would wait for dozens of further blocks (PACE-10). The limit on connections is checked
+  /// only between polls, so this stays a small share of it.
+  var acceptsPerPass: UInt { UInt(min(max(4, Self.connectionCount(share: 1, info.configuration) / 64), 64)) }
+
   /// Connections at once where one `share`-th of `limits.connections` may be open. There are fewer where the system lets this
   /// process have few descriptors.
   static func connectionCount(share: Int, _ configuration: NodeConfiguration) -> Int {

@@ -70,7 +70,8 @@ struct APIServer: Sendable {
       configuration: ApplicationConfiguration(
         address: .unixDomainSocket(path: socket.bindPath), serverName: Self.name,
         availableConnectionsDelegate: connectionsMax(share: 1)),
-      onServerRunning: { channel in
+      onServerRunning: { [acceptsPerPass] channel in
+        try? await channel.setOption(.maxMessagesPerRead, value: acceptsPerPass).get()
         Self.restrict(socket.bindPath, mode: mode, group: groupName)
         guard socket.publish() else { return channel.close(promise: nil) }
         serving.note()
