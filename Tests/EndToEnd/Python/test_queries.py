@@ -107,6 +107,9 @@ class QueryTests(unittest.TestCase):
         details = self.client.account(self.maker.account).details
         self.assertEqual((details.delegations[0].expires_at, details.acceptances[0].positions[0].quantity), (end, -1))
         self.assertIn(self.client.withdrawal(number), self.client.withdrawals(from_=number))
+        waiting = self.client.waiting_deposits(self.maker.account, limit=1)
+        self.assertEqual((waiting.deposits, waiting.next), ([], None))
+        self.assertGreater(waiting.allowance_left or 0, 10**11)
 
     def test_the_network_s_state_is_typed(self) -> None:
         client = self.client

@@ -24,7 +24,7 @@ extension NetworkTests {
         #expect(network.run(["query", "waiting-deposits"] + bad).code != 0, "\(bad)")
       }
       let shown = Program.run(["query", "waiting-deposits", "--socket", network.socket(0)])
-      #expect(shown.output.contains(/1 +1,000,000,000/) && shown.output.contains("without delay"), shown.summary)
+      #expect(shown.output.contains(/1 +1000000000/) && shown.output.contains("without delay"), shown.summary)
       #expect(API(socket: network.socket(0)).get("/metrics").body.contains("novation_waiting_deposits 3"))
 
       try network.correct(1, "1000000000", for: "alice", to: "0")

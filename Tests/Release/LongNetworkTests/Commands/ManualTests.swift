@@ -78,7 +78,7 @@ extension NetworkTests {
           """)
       try page.expect("Withdrawals", /1 .* 300\b/)
       try page.expect("Deposits", /new account/)
-      try page.expect("Large deposits", /not credited +1,?000,?000,?000\S* USD wait until/)
+      try page.expect("Large deposits", /not credited +1000000000 USD wait until/)
       try page.expect("A backstop provider", /backstop providers +2, with limits of 4000000\b/)
       try page.expect("Correct a deposit", /correct deposit 2 from 50000\.0+ USD for novation1\w+ to 500\.0+ USD/)
       try page.expect("Close the books", /,correction,novation1\w+,-49500\.0+,2\b/)
