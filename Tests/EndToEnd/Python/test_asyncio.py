@@ -120,11 +120,9 @@ class AsyncTests(unittest.IsolatedAsyncioTestCase):
         self.assertRaisesRegex(InvalidInput, "async with", bob.sign, Cancel(label=1))
         self.assertIsNone((await bob.submit(Cancel(label=1), lifetime=PATIENCE)).rejection)
 
-    async def test_signing_a_market_stop_needs_the_protocol_version_and_the_stop_s_purpose(self) -> None:
+    async def test_signing_a_market_stop_needs_only_the_stop_s_purpose(self) -> None:
         future = await self.client.instrument(FUTURE)
         stop, unstated = (Stop.market(future, "sell", 1, 90_000, reduce_only=flag) for flag in (True, None))
-        self.assertRaisesRegex(InvalidInput, "protocol version", self.bob.sign, stop, allow_far_price=True)
-        await self.client.status()
         self.bob.sign(stop, allow_far_price=True)
         self.assertRaisesRegex(InvalidInput, "reduce_only=True", self.bob.sign, unstated, allow_far_price=True)
 
