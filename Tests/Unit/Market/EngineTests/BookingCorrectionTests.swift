@@ -203,7 +203,7 @@ extension Market {
     let isSpared = version > 6
     #expect(market.cash(dave) == cash - (isSpared ? usd(10) : 0) && market.debt == (isSpared ? 0 : usd(10)))
     #expect(market.house.triggers(of: AccountID(dave)).count == (isSpared ? 1 : 0))
-    #expect(market.house.orderNumbers(of: AccountID(dave)).count == (isSpared ? 1 : 0))
+    #expect(market.house.trading.tables.orders.count == (isSpared ? 1 : 0))
     market.price()
     let order = PlaceOrder(instrument: Market.future(), side: .buy, quantity: 1, price: usd(95_000))
     #expect(market.act(dave, .place(order)).rejection == (isSpared ? nil : .tooEarly))

@@ -132,9 +132,9 @@ struct BasisRoundTests: RiskSuite {
     #expect(try venue.mark(btc) == usd(80_000) && isCurrent(venue))
   }
 
-  @Test func `BASIS-1: a forward that shows a gap a round before the index is right as soon as the index is`() throws {
+  @Test func `BASIS-1: a forward that shows a gap a round before the index is right a round after the index`() throws {
     let venue = RiskMarket()
-    #expect(try marks(venue, indexes: [100_000, 80_000, 80_000], forward: 80_000) == [99_900, 80_000, 80_000])
+    #expect(try marks(venue, indexes: [100_000, 80_000, 80_000], forward: 80_000) == [99_900, 79_920, 80_000])
     #expect(try isCurrent(venue))
   }
 

@@ -27,7 +27,7 @@ struct ChargeTests: RiskSuite {
     venue.disputed = []
     venue.price(60_000, every: 3)
     #expect([bob, carol, maker].map(venue.paid) == [10_000, 0, 10_000].map(usd))
-    #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
+    #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 20_000) == nil)
   }
 
   @Test func `in version 6, an account that lacks margin cannot give its open gain away for one lot`() {

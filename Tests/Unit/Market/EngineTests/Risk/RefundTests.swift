@@ -98,11 +98,12 @@ struct RefundTests: RiskSuite {
     #expect(venue.ownFunds == 0 && venue.market.house.liquidations().isEmpty)
   }
 
-  /// The same moves, but Alice and Carol close their ETH while its price is disputed. Alice is flat once her BTC is torn up, and
+  /// The same moves, but Alice and Carol close their ETH while its price is disputed, as version 6 allowed.
+  /// Alice is flat once her BTC is torn up, and
   /// her gain of 8,000 is certain. Carol's debt shows only when the dispute ends, and nobody else has gained from her loss.
-  /// Her realised gain counts while she still has the BTC, so that much of the charge is only deferred (STOP-2).
+  /// Her realised gain counts while she still has the BTC, so that much of the charge is only deferred.
   @Test func `CHARGE-5: a debtor without positions repays its open gain only when the step has ended`() {
-    let venue = RiskMarket(funds: [24_000, 30_000, 4_000])
+    let venue = RiskMarket(funds: [24_000, 30_000, 4_000], version: 6)
     venue.trade(alice, 1_000, btc, with: bob)
     venue.trade(alice, 5_000, eth, with: carol)
     (venue.isReplayed, venue.disputed) = (true, [FeedKey(1), FeedKey(1, eth.expiry)])

@@ -1,6 +1,7 @@
 // Somebody else's default does not ruin a hedged account. Alice is long futures of Bob's, and nobody bids for them.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -300,11 +301,11 @@ struct RepairTests: RiskSuite {
     #expect(venue.held(bob, put) != -10_000)
   }
 
-  /// Bob's calendar spread has lost in the usable expiry what it has gained in the disputed one. He closes both legs, a little at a
-  /// time. That leaves him a well covered future of ETH, and a realised gain that the house must count.
+  /// Bob's calendar spread has lost in the usable expiry what it has gained in the disputed one. Version 6 lets him close both legs.
+  /// That leaves him a well covered future of ETH, and a realised gain that the house must still count after the upgrade.
   @Test(arguments: [false, true])
-  func `STOP-2: closing a hedge without a usable price causes no liquidation`(closes: Bool) {
-    let venue = RiskMarket(funds: [1_000_000, 1_000_000], listing: [laterBTC])
+  func `STOP-2: a hedge without a usable price causes no liquidation, even if version 6 has closed it`(closes: Bool) {
+    let venue = RiskMarket(funds: [1_000_000, 1_000_000], listing: [laterBTC], version: 6)
     venue.trade(bob, -1_000, btc)
     venue.trade(bob, 1_000, laterBTC)
     venue.trade(bob, 10_000, eth)
@@ -316,6 +317,9 @@ struct RepairTests: RiskSuite {
       venue.trade(bob, -1_000, laterBTC, with: alice)
       venue.trade(bob, 1_000, btc)
     }
+    venue.market.decide(.upgrade(Upgrade(version: 7, from: venue.market.height + 6)))
+    for _ in 0..<8 { venue.block() }
+    #expect(venue.market.house.rules.version == 7)
     // ETH loses so much that his equity without the open gain is below its stop level.
     venue.price(110_000, eth: 1_040, rounds: 2)
     #expect(venue.equity(bob) == usd(10_400) && venue.held(bob, eth) == 10_000)

@@ -38,7 +38,9 @@ struct UsablePriceTests: RiskSuite {
   func `rule 19, CHARGE-2: a gain at a doubted price pays for no loss in another underlying`(isETHOld: Bool) {
     let venue = marketWithFalseGain(version: newestProtocolVersion, isETHOld: isETHOld)
     venue.isReplayed = true
-    #expect(venue.order(alice, -25_000, eth, at: 1_200) != nil && venue.held(alice, eth) == 25_000)
+    // On a fresh price the order is admitted, and the check of its fill cancels it.
+    #expect(venue.order(alice, -25_000, eth, at: 1_200) == (isETHOld ? .stalePrice : nil))
+    #expect(venue.held(alice, eth) == 25_000)
     restorePrices(venue)
     #expect(venue.debt == 0 && venue.insurance == usd(100_000) && venue.equity(alice) > usd(34_000))
   }
