@@ -154,12 +154,14 @@ import Testing
       setup.market.block(
         Market.validators.map { setup.market.input(setup.market.transaction($0, [.observe(observation)])) })
     }
+    // A basis moves by 0.1 % of the index in a round (BASIS-1).
+    for _ in 0..<6 { publish(index: 100_000) }
+    #expect(setup.market.house.instrument(setup.future)?.markPrice == usd(100_500))
     var target = Setup.target(10_000, level: 101_000)
     target.source = .index
     setup.place(target)
     setup.bid(1_000, at: 100_200)
     publish(index: 101_000)
-    #expect(setup.market.house.instrument(setup.future)?.markPrice == usd(101_500))
     #expect(setup.held == 10_000)
     setup.bid(1_000, at: 100_500)
     publish(index: 101_000)
