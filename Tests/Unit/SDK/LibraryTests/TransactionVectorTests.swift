@@ -103,9 +103,12 @@ import Wire
       seen["selfTrade", default: []].insert(order.selfTrade.rawValue)
     }
     let bytes = Set(UInt8.min...UInt8.max)
+    // The selector of resting orders needs another behind it, such as 6 for a side.
     let selectors = bytes.filter { byte in
-      var reader = WireReader([byte] + [UInt8](repeating: 1, count: 16))
-      return (try? CancelSelector(from: &reader)) != nil
+      [[byte], [byte, 6]].contains { (start: [UInt8]) -> Bool in
+        var reader = WireReader(start + [UInt8](repeating: 1, count: 16))
+        return (try? CancelSelector(from: &reader)) != nil
+      }
     }
     #expect(seen["selector"] == selectors)
     #expect(seen["timeInForce"] == bytes.filter { TimeInForce(rawValue: $0) != nil })
