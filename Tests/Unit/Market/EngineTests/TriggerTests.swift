@@ -290,9 +290,11 @@ import Wire
     // An order that rests already has no first claim on the position (REDUCE-1).
     setup.market.order(Market.alice, .sell, future, 1_000, at: 120_000)
     setup.market.price(95_000)
-    #expect(setup.fired.count == 3)
+    #expect(setup.fired.count == 2 && setup.cancelled == [.reduceOnly])
     #expect(setup.position(Market.alice) == 0)
-    #expect(setup.cancelled == [.reduceOnly] && setup.rejected == [.notReducing])
+    // The purchase has waited for what the offer might open, and the offer is gone now (TRIG-5).
+    setup.market.price(95_000)
+    #expect(setup.rejected == [.notReducing] && setup.triggers().isEmpty)
   }
 
   @Test func `TRIG-5: a trigger that a damaged record leaves off the lot size fires in whole lots`() {
