@@ -201,7 +201,7 @@ final class ExitTrial {
   private func applyBlock() {
     let transactions = pending.map(\.transaction)
     if random.chance(8) { abandonBlock(transactions) }
-    if random.chance(4) { market.house = restarted(&market.house) }
+    if random.chance(4) { restart() }
     market.block(transactions.map(market.input))
 
     let events = market.result.events
@@ -216,6 +216,15 @@ final class ExitTrial {
       exits.note(fault, detail)
     }
     pending = []
+  }
+
+  /// Loading every record from its bytes is slow, so most restarts only derive the indices from the tables again.
+  private func restart() {
+    if market.height.isMultiple(of: 8) {
+      market.house = restarted(&market.house)
+    } else {
+      market.house.rebuildIndices()
+    }
   }
 
   /// Applies a block with a gap of its own and about half of the transactions, and rolls it back.
