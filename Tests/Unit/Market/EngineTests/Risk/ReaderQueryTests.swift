@@ -59,7 +59,9 @@ import Testing
     let venue = RiskMarket()
     for _ in 1...12 { #expect(venue.withdraw(bob, 1) == nil) }
     // The next ones take the places of these in the table.
-    for number: UInt64 in [1, 2, 3, 4, 6] { #expect(venue.act(bob, .cancelWithdrawal(number: number)) == nil) }
+    for number: UInt64 in [1, 2, 3, 4, 6] {
+      #expect(venue.act(Market.custodian, .closeWithdrawal(number: number, paid: true)) == nil)
+    }
     for _ in 13...17 { #expect(venue.withdraw(bob, 1) == nil) }
     let open: [UInt64] = [5] + Array(7...17)
     for first: UInt64 in [0, 6, 12, 18] {
