@@ -233,13 +233,13 @@ import Wire
       market.act(
         Market.bob, .cancel(.all), .place(PlaceOrder(instrument: wing, side: .buy, quantity: 100, price: usd(9))))
     }
-    #expect(market.house.trading.tables.leases.count == 1)
+    #expect(market.house.trading.tables.keyLeases.count == 1)
     market.price()
     market.order(Market.bob, .sell, call, 500, at: 2_100)
     #expect(levels(market, call, .sell) == [1_000])
     for _ in 0..<3 { market.price() }
     #expect(levels(market, call, .sell) == [500])
-    #expect(market.house.trading.tables.leases.count == 0)
+    #expect(market.house.trading.tables.keyLeases.count == 0)
     #expect(market.act(Market.bob, .lease(span: -1)).rejection == .badTime)
   }
 
