@@ -3,7 +3,7 @@
 
 import Clearing
 import Governance
-import Primitives
+public import Primitives
 
 public enum ExitScenario: CaseIterable, Sendable {
   case stopBesideOffer, closeBesideQuote, ladder, orderThatDoesNotTrade, marginHeldByOrders, marginCall, auction
@@ -12,10 +12,10 @@ public enum ExitScenario: CaseIterable, Sendable {
   case nextPosition, fallingTarget, untradedTarget, entryBeyondMark, deadQuoter, absentOwner
 
   /// The first expectation that fails.
-  public func violation() -> String? {
+  public func violation(version: ProtocolVersion = newestProtocolVersion) -> String? {
     var rules = TradingRules()
     if self == .loneBid || self == .bidAboveBand { rules.bandOfMark = 25_000 }
-    let market = DefaultMarket(traders: 4, trading: rules)
+    let market = DefaultMarket(traders: 4, trading: rules, version: version)
     let script = ExitScript(market: market, future: market.instrument(.future))
     switch self {
     case .stopBesideOffer: script.stopBesideOffer()
@@ -173,9 +173,8 @@ private struct ExitScript {
     bid(1_000, at: 94_900)
     market.run(1, at: usd(95_000))
     market.expect(market.engine.statistics.marginCalls == 1 && resting == [1_000], "a margin call")
-    for _ in 0..<4 { market.tick() }
     send(.place(sale(1_000, at: 94_900, .ioc)))
-    market.expect(held == 0 && resting == [], "she closes under a margin call, on a price that is four seconds old")
+    market.expect(held == 0 && resting == [], "she closes under a margin call")
   }
 
   func auction() {
@@ -205,7 +204,7 @@ private struct ExitScript {
     send(.linked(LinkedOrders(kind: .oneCancelsOther, order: sale(2_000, at: 110_000), triggers: [stop(2_000)])))
     bid(500, at: 99_900)
     send(.place(sale(500, at: 99_900, .ioc)))
-    market.expect(resting == [1_500] && stops.map(\.order.quantity) == [1_500], "the bracket follows the position")
+    market.expect(resting == [1_500] && stops.map(\.order.quantity) == [2_000], "the offer shrinks, and its stop stays")
   }
 
   func restingBesideBracket() {
@@ -382,12 +381,14 @@ private struct ExitScript {
 
   func fallingTarget() {
     market.trade(alice, 1_000, future, with: bob)
-    send(.trigger(target(1_000)))
+    var limited = target(1_000)
+    (limited.isMarket, limited.order.price) = (false, usd(88_000))
+    send(.trigger(limited))
     market.run(1, at: usd(102_000))
     bid(1_000, at: 98_900)
-    market.run(25)
+    market.run(3)
     market.run(2, at: usd(99_000))
-    market.expect(held == 1_000, "a take-profit does not follow the price down")
+    market.expect(held == 1_000, "a take-profit with a stop's limit does not sell far below its level")
     bid(1_000, at: 101_900)
     market.run(1, at: usd(102_000))
     market.expect(held == 0, "and sells when its level is back")

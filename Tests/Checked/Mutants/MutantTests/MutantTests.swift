@@ -198,7 +198,7 @@ extension Mutant {
     case .raiseHindersLiquidation: .script { CrisisScenario.liquidation.violation() }
     case .optionBandReachesZero: .script { CrisisScenario.optionBands.violation() }
     case .restingOrdersBlockExit: .script { ExitScenario.stopBesideOffer.violation() }
-    case .unfilledStopVanishes: .script { ExitScenario.gap.violation() }
+    case .unfilledStopVanishes: .script { ExitScenario.gap.violation(version: 6) }
     case .exitOutlivesPosition: .script { ExitScenario.nextPosition.violation() }
     case .targetChasesMark: .script { ExitScenario.fallingTarget.violation() }
     case .attemptCancelsPartner: .script { ExitScenario.untradedTarget.violation() }
