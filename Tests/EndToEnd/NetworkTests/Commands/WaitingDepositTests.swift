@@ -60,7 +60,7 @@ extension MainNetwork {
 
   fileprivate func correct(_ number: Int, _ amount: String, for name: String, to newAmount: String) throws {
     let result = run(
-      ["validator", "propose", "correction", "--new-amount", newAmount, "--key", home(0) + "/identity.key"]
+      ["validator", "propose", "correction", "--new-amount", newAmount, "--key", home(0) + "/keys/identity.key"]
         + booking(number, amount, name))
     try #require(result.code == 0, result.summary)
   }

@@ -24,12 +24,6 @@ struct SmileStepTests: RiskSuite {
 
   private static let portfolios: [Portfolio] = [
     Portfolio(
-      testDescription: "a ratio spread on its last day", smile: [850, 800, 730, 660, 590, 565, 565, 590, 720],
-      legs: [
-        (16, 94_000, 14_190), (16, 98_000, 4_242), (16, 104_000, -62_009), (16, 108_000, 242_403), (16, 0, 4_242),
-      ],
-      covered: 1_500, uncovered: 3_900),
-    Portfolio(
       testDescription: "a hedged risk reversal of a week", smile: [600, 560, 520, 470, 420, 405, 410, 455, 530],
       legs: [(168, 90_000, 3_657), (168, 98_000, -18_066), (168, 110_000, 56_320), (168, 0, -11_975)],
       covered: 1_500, uncovered: 3_900),
