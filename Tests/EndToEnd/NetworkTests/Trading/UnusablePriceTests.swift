@@ -18,6 +18,13 @@ extension NetworkTests {
         ])
     }
 
+    /// The code with which a command of Alice's is refused. Unlike `ask`, it does not wait for fresh prices.
+    private func refusal(of line: String, on net: FedDevnet) -> String {
+      let common = ["--key", net.devnet.keyPath("alice"), "--socket", net.devnet.socket(0), "--json"]
+      let result = Program.run(line.components(separatedBy: " ") + common, home: net.devnet.folder.directory)
+      return result.json["error"]["code"].text
+    }
+
     private func state(of name: String, on net: FedDevnet) -> String {
       net.devnet.api(0).get("/v1/instruments/" + name).json["instrument"]["state"].text
     }
@@ -36,8 +43,8 @@ extension NetworkTests {
 
         try publishBTC(65_000, forward: 65_000, on: net)
         try net.wait { net.equity("alice/1") > equity + 90_000 && state(of: ether, on: net) == "cancelOnly" }
-        let sale = net.ask("order place --side sell --instrument \(ether) --quantity 25 --price 3850", by: "alice/1")
-        #expect(sale.json["error"]["code"].text == "stalePrice", sale.summary)
+        let sale = "order place --side sell --instrument \(ether) --quantity 25 --price 3850 --allow-far-price"
+        #expect(refusal(of: sale + " --subaccount 1", on: net) == "stalePrice")
 
         try net.move()
         #expect(net.positions("alice/1")[ether] == 25 && abs(net.equity("alice/1") - equity) < 1 && net.cost == 0)
@@ -48,7 +55,8 @@ extension NetworkTests {
       try FedDevnet.run(listing: [bitcoin]) { net in
         try net.open("alice/1", with: 20_000)
         try net.trade("alice/1", 1, bitcoin, at: 100_000)
-        try net.must("order place --side sell --instrument \(bitcoin) --quantity 1 --stop 96000", by: "alice/1")
+        try net.must(
+          "order place --side sell --instrument \(bitcoin) --quantity 1 --market --stop 96000", by: "alice/1")
         try net.submit([net.order(1, bitcoin, at: 95_000)], by: "maker2")
         try publishBTC(95_000, forward: 100_000, on: net)
         try net.wait(rounds: 3)
@@ -64,7 +72,7 @@ extension NetworkTests {
         let deposit = ["--number", "1", "--account", net.devnet.account("alice"), "--amount", "500"]
         try net.must("attest deposit " + deposit.joined(separator: " "), by: "custodian")
         try net.trade("alice", 1, ether, at: 4_000)
-        try net.must("order place --side sell --instrument \(ether) --quantity 1 --stop 3600", by: "alice")
+        try net.must("order place --side sell --instrument \(ether) --quantity 1 --market --stop 3600", by: "alice")
         try net.submit([net.order(1, ether, at: 3_900)], by: "alice")
         try publishBTC(100_000, forward: 100_000, on: net)
         try net.wait(rounds: 12)
@@ -77,8 +85,8 @@ extension NetworkTests {
         try net.submit([net.order(1, ether, at: 3_905)], by: "alice")
         let account = net.account("alice")
         #expect(account["triggers"].list.count == 1 && account["orders"].list.count == 2, "\(account)")
-        #expect(
-          net.ask("withdraw --amount 1 --destination IBAN", by: "alice").json["error"]["code"].text == "stalePrice")
+        // All of this has happened in the grace.
+        #expect(refusal(of: "withdraw --amount 1 --destination IBAN", on: net) == "stalePrice")
       }
     }
   }
