@@ -40,7 +40,7 @@ extension Model {
       paid.cash += Int128(fill.remaining) * feePerLot(fill.instrument.underlying) - cost(fill) - edge(fill)
       after.collateral = cover(paid).collateral
     }
-    let gain = protocolRules.tradesOnlyOnUsablePrices ? 0 : max(0, openGain(exit.account))
+    let gain = max(0, openGain(exit.account))
     guard gain == 0 || min(cover(before).equity, after.equity) >= gain else { return false }
     return [cover(before), after].allSatisfy {
       $0.collateral == nil ? $0.equity - gain >= $0.initial + $0.raise : $0.uncovered == 0

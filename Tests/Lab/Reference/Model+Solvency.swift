@@ -106,7 +106,6 @@ extension Model {
       return party.fills.allSatisfy { fill in
         var with = portfolio(party.id)
         with.orders.append(fill)
-        if protocolRules.tradesOnlyOnUsablePrices { return excess(with) >= gain }
         let closes = party.fills.count == 1 && fill.remaining <= closable(fill)
         return excess(with) >= gain || (closes && isCoveredWithoutOrders(fill))
       }

@@ -30,34 +30,11 @@ extension EarlierRules {
   static func marginFailure(of check: SolvencyCheck, in all: inout Portfolios) -> SolvencyCheck.Failure? {
     for party in check.parties where party.role != .forced {
       let gain = all.openGain(party.account)
-      if check.coversInitial(party, and: max(0, gain), &all) || closesDespiteOrders(party, &all) { continue }
+      if check.coversInitial(party, and: max(0, gain), &all) { continue }
       if isNoWorse(party, reserving: gain, withRaise: check.countsRaise, &all) { continue }
       return (party.account, gain > 0 && check.coversInitial(party, and: 0, &all) ? .stalePrice : .insufficientMargin)
     }
     return nil
-  }
-
-  /// In version 6, resting orders did not stop an account with an open gain from closing a position.
-  private static func closesDespiteOrders(_ party: SolvencyCheck.Party, _ all: inout Portfolios) -> Bool {
-    guard all.marks.era.prefersExits, party.role == .covered else { return false }
-    guard party.fills.count == 1, let fill = party.fills.first else { return false }
-    let held = all.held(party.account, fill.instrument)
-    let closes = held.signum() == -fill.lots.signum() && abs(fill.lots) <= abs(held)
-    return closes && positionsCoverInitial(party.account, beforeAndAfter: fill, in: &all)
-  }
-
-  /// An open gain did not count towards the cover of an exit.
-  static func positionsCoverInitial(_ account: AccountIndex, beforeAndAfter fill: Hypothesis, in all: inout Portfolios)
-    -> Bool
-  {
-    let gain = max(0, all.openGain(account))
-    func isEnough(_ cover: Cover) -> Bool {
-      let firm = cover.raised.reserving(gain)
-      // Full collateral says nothing about the equity, which has to be able to pay the gain back.
-      return firm.coversInitial && (gain == 0 || firm.equity >= 0)
-    }
-    guard isEnough(all.cover(account, findsStop: false)) else { return false }
-    return isEnough(all.cover(account, filling: all.noBetterThanMark(fill), findsStop: false))
   }
 
   private static func isNoWorse(

@@ -64,7 +64,7 @@ public struct Cover: Sendable {
     isNoWorse(than: before) && (!withRaise || collateral != nil || raised.isNoWorse(than: before.raised))
   }
 
-  var raised: Cover {
+  fileprivate var raised: Cover {
     var raised = self
     raised.initial = initial.saturatingAdding(raise)
     return raised
@@ -158,20 +158,20 @@ extension Portfolios {
   }
 
   /// Whether the account would cover its initial margin if it had no open orders, both now and after the fill. A price
-  /// better than the mark counts as the mark, as it does for an order that rests (REDUCE-1).
+  /// better than the mark counts as the mark, as it does for an order that rests (REDUCE-1). An open gain does not
+  /// count (CHARGE-2).
   public mutating func positionsCoverInitial(_ account: AccountIndex, beforeAndAfter fill: Hypothesis) -> Bool {
-    guard marks.era.rules.tradesOnlyOnUsablePrices, !Mutant.has(.closingOnUnusablePrice) else {
-      return EarlierRules.positionsCoverInitial(account, beforeAndAfter: fill, in: &self)
+    let gain = max(0, openGain(account))
+    func isEnough(_ cover: Cover) -> Bool {
+      let firm = cover.raised.reserving(gain)
+      // Full collateral says nothing about the equity, which has to be able to pay the gain back.
+      return firm.coversInitial && (gain == 0 || firm.equity >= 0)
     }
-    return cover(account, findsStop: false).raised.coversInitial
-      && cover(account, filling: noBetterThanMark(fill), findsStop: false).raised.coversInitial
-  }
-
-  func noBetterThanMark(_ fill: Hypothesis) -> Hypothesis {
+    guard isEnough(cover(account, findsStop: false)) else { return false }
     let mark = marks[fill.instrument].price ?? 0
     var cautious = fill
     cautious.price = fill.lots > 0 ? max(fill.price, mark) : min(fill.price, mark)
-    return cautious
+    return isEnough(cover(account, filling: cautious, findsStop: false))
   }
 
   /// The requirement as margin calls and queries see it. Open orders count in its initial margin, but its maintenance

@@ -137,9 +137,18 @@ public struct SolvencyCheck {
     // The margin has allowed for the fills as resting orders, but not for setting an open gain aside.
     for var order in party.fills where gain > 0 {
       order.fills = false
-      if excess(all.requirement(party.account, with: order)) < gain { return false }
+      if excess(all.requirement(party.account, with: order)) < gain { return closesDespiteOrders(party, &all) }
     }
     return true
+  }
+
+  /// Resting orders do not stop the closing of a position. Their own fills will have to set the gain aside (REDUCE-1).
+  private func closesDespiteOrders(_ party: Party, _ all: inout Portfolios) -> Bool {
+    guard all.marks.era.prefersExits else { return false }
+    guard party.fills.count == 1, let fill = party.fills.first else { return false }
+    let held = all.held(party.account, fill.instrument)
+    let closes = held.signum() == -fill.lots.signum() && abs(fill.lots) <= abs(held)
+    return closes && all.positionsCoverInitial(party.account, beforeAndAfter: fill)
   }
 
   // MARK: The gap allowance
