@@ -323,7 +323,8 @@ extension Model {
       case .instrument(let wanted): instrument == wanted
       case .underlying(let underlying): self.underlying(instrument) == underlying
       case .expiry(let underlying, let time):
-        Terms(instrument).map { $0.underlying == underlying && $0.expiry == time } ?? false
+        // A combo's expiry is 0.
+        self.underlying(instrument) == underlying && Terms(instrument)?.expiry ?? 0 == time
       case .label(let wanted): label == wanted
       case .side(let wanted): side == wanted
       case .all: true

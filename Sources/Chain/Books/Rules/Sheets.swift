@@ -59,7 +59,7 @@ extension HousePort {
   /// Fresh and undegraded, with the rows of a sheet. DOUBT-2: a hedge is a repair, so it need not wait out a grace.
   func usablePrices(of series: [InstrumentID], forHedge: Bool = false) throws(Rejection) -> TermPrices {
     let prices: TermPrices = try prices(of: series)
-    let isPermitted = forHedge ? prices.allowsTrading : prices.isFresh
+    let isPermitted = (forHedge ? prices.allowsTrading : prices.isFresh) && prices.mayChangeHands
     guard isPermitted || Mutant.has(.bookStalePricesAccepted) else { throw Rejection(.stalePrice) }
     guard !prices.isDegraded else { throw Rejection(.degradedSurface) }
     return prices.forSheet

@@ -42,9 +42,11 @@ public struct TermPrices: Hashable, Sendable {
   public var isDegraded: Bool
   /// HALT-10: a series is halted, or a measure restricts the underlying.
   public var isSuspended: Bool = false
+  /// Rule 19: false while a mark lags a move of the index, so that no position can move into or out of a pool.
+  public var mayChangeHands: Bool = true
 
   /// Whether a sheet can be made of them.
-  public var isUsable: Bool { isFresh && !isDegraded && !isSuspended }
+  public var isUsable: Bool { isFresh && mayChangeHands && !isDegraded && !isSuspended }
 
   public init(series: [SeriesRisk], forward: Price, priceRange: Price, isFresh: Bool, isDegraded: Bool) {
     self.series = series
@@ -77,6 +79,7 @@ extension ClearingHouse {
       }
       if !market.permits(.irreversible, standing) { prices.isFresh = false }
       if !market.permits(.trade, standing) { prices.allowsTrading = false }
+      if !market.mayChangeHands(number) { prices.mayChangeHands = false }
       if !market.marks[number].hasSurfaceForBooks { prices.isDegraded = true }
       if isSuspended(number) { prices.isSuspended = true }
       prices.series.append(risk(of: number, mark: mark))

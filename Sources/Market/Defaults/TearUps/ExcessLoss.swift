@@ -69,7 +69,7 @@ struct ExcessLoss {
   ///   - settles: Whether the expiries also settle at the strikes of the long options in `held`.
   init(
     of held: [Portfolios.Lots], over baseline: Baseline, earlier: [Scenario: Amount], settles: Bool,
-    in market: MarketState
+    in market: borrowing MarketState
   ) {
     for leg in held + baseline.taken {
       let expiry = market.marks[leg.of].id.expiry

@@ -76,7 +76,7 @@ public struct PlainMarket: Sendable {
 
   func usablePrices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
     guard let term = prices(of: series) else { throw Rejection(.instrumentNotOpen) }
-    try require(term.isFresh, .stalePrice)
+    try require(term.isFresh && term.mayChangeHands, .stalePrice)
     try require(!term.isDegraded, .degradedSurface)
     return term.forSheet
   }
@@ -211,7 +211,7 @@ public struct PlainMarket: Sendable {
       return
     }
     guard let term = prices(of: transfer.positions.map(\.instrument)) else { throw Rejection(.instrumentNotOpen) }
-    try require(term.isFresh, .stalePrice)
+    try require(term.isFresh && term.mayChangeHands, .stalePrice)
     try require(not: self[member].limits.trade)
     try require(!self[pool].isInMarginCall && !self[pool].isInLiquidation, .marginCall)
     let before = margin(of: pool)
