@@ -21,7 +21,7 @@ extension NetworkTests {
     /// The code with which a command of Alice's is refused. Unlike `ask`, it does not wait for fresh prices.
     private func refusal(of line: String, on net: FedDevnet) -> String {
       let common = ["--key", net.devnet.keyPath("alice"), "--socket", net.devnet.socket(0), "--json"]
-      let result = Program.run(line.components(separatedBy: " ") + common, home: net.devnet.folder.directory)
+      let result = Program.run(line.split(separator: " ").map(String.init) + common, home: net.devnet.folder.directory)
       return result.json["error"]["code"].text
     }
 
