@@ -146,7 +146,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .unknownInstrument: "The instrument does not exist."
     case .unknownOrder: "The account has no such open order."
     case .instrumentNotOpen: "The instrument does not accept this action in its current state."
-    case .stalePrice: "The latest oracle price is too old or too uncertain for this action."
+    case .stalePrice: "The latest oracle price is too old or too uncertain for actions that increase risk."
     case .noMark: "There is no mark price yet."
     case .badPrice: "The price must be a positive multiple of the tick size, at most 1,000,000 USD."
     case .badQuantity: "The quantity must be a positive multiple of the lot size, at most 100,000 contracts."

@@ -34,6 +34,8 @@ extension RejectionCode {
     case .duplicateReference: "Nothing was booked twice. A different deposit needs a number of its own."
     case .badTrigger:
       "A trigger needs a level above zero, and a resting order has none. It cannot hold a combo or an auction-only order, nor be post-only, fill-or-kill or an iceberg if it is reduce-only. docs/trading.md describes linked orders."
+    case .stalePrice:
+      "Orders can always be cancelled, but from protocol version 7 even closing a position needs a usable price. `novation status` shows whether the market is halted, and why."
     case .sameAccount: "Name another recipient. A sub-account has an address of its own."
     case .alreadyOpen: "Use it with --subaccount, or open another number."
     default: hint

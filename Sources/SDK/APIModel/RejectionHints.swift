@@ -21,7 +21,7 @@ extension RejectionCode {
     case .unknownOrder:
       "`novation order list NAME` shows the open orders. A filled order appears in its transaction's receipt."
     case .stalePrice:
-      "Orders can always be cancelled, but even closing a position needs a usable price. `novation status` shows whether the market is halted, and why."
+      "Orders can always be cancelled, but reducing orders also stop after 10 s without a price. `novation status` shows whether the market is halted, and why."
     case .noMark: "Wait for the instrument's first price; `novation status` shows whether the validators are fed."
     case .degradedSurface: "Wait for the next price update; orders that reduce a position are still accepted."
     case .tooLarge: "Reduce the size. For a delegated key, the delegation's notional limit also applies."

@@ -87,13 +87,17 @@ import Testing
     #expect(held(minutes: 40, inDoubt: true) == earlier + part(of: mark))
   }
 
-  @Test func `Z3, rule 24: what is no collateral in doubt is not given away to an accomplice`() {
+  /// From version 7 on, not even the fair price trades.
+  @Test(arguments: [(6, .filled), (7, .rejected)] as [(ProtocolVersion, OrderOutcomeState)])
+  func `Z3, rule 24: what is no collateral in doubt is not given away to an accomplice`(
+    version: ProtocolVersion, atFairPrice: OrderOutcomeState
+  ) {
     let (deep, later) = (Market.option(60_000), Market.future(expiry: TermRiskTests.monday))
     var genesis = Market.genesis()
     genesis.listings.append(Listing(instrument: deep, tick: 10_000, lot: 100))
     genesis.listings.append(Listing(instrument: later, tick: 500_000, lot: 1))
     genesis.accounts[0].amount = usd(40_050)
-    let market = Market(genesis, priced: false)
+    let market = Market(genesis, priced: false, version: version)
     market.time = Market.friday - 20 * Duration64.minute
     func round(isInDoubt: Bool) {
       market.time += Duration64.second
@@ -117,6 +121,6 @@ import Testing
     #expect((market.account(Market.alice)?.margin).map { $0.equity < $0.initial } == true)
     // At two fifths of its value, which would leave the maintenance margin of the future.
     #expect(market.order(Market.alice, .sell, deep, 1_000, at: 15_000, .ioc)?.state == .rejected)
-    #expect(market.order(Market.alice, .sell, deep, 1_000, at: 39_900, .ioc)?.state == .filled)
+    #expect(market.order(Market.alice, .sell, deep, 1_000, at: 39_900, .ioc)?.state == atFairPrice)
   }
 }
