@@ -19,7 +19,6 @@ import Testing
     #expect(scenario.violation() == nil)
   }
 
-
   @Test(arguments: [ExitScenario.nextPosition, .fallingTarget, .untradedTarget, .entryBeyondMark])
   func `REDUCE-4 to REDUCE-6, TRIG-5: a trigger trades only what its owner meant`(scenario: ExitScenario) {
     #expect(scenario.violation() == nil)
