@@ -262,7 +262,10 @@ extension Model {
   }
 
   mutating func endExitsOfClosedPositions() {
-    for closed in state.closedPositions { endExits(of: closed) }
+    let inOrder = state.closedPositions.sorted {
+      ($0.account, $0.instrument, $0.side.sign) < ($1.account, $1.instrument, $1.side.sign)
+    }
+    for closed in inOrder { endExits(of: closed) }
     state.closedPositions = []
   }
 

@@ -38,12 +38,25 @@ extension Trading {
   @inline(__always)
   public mutating func endExitsOfClosedPositions(in market: inout MarketState) {
     guard !closedPositions.isEmpty else { return }
-    for position in closedPositions { endExits(of: position, in: &market) }
+    for position in closedPositionsInOrder(in: market) { endExits(of: position, in: &market) }
     forgetClosedPositions()
   }
 
   /// Call it after an action that was refused, since that has closed nothing.
   public mutating func forgetClosedPositions() { closedPositions.removeAll(keepingCapacity: true) }
+
+  /// By account and instrument, and without repeats. The notes themselves are in no useful order, because a forced sale leaves
+  /// some in its trials.
+  private func closedPositionsInOrder(in market: borrowing MarketState) -> [ClosingSide] {
+    var named: [(account: AccountID, instrument: InstrumentID, position: ClosingSide)] = []
+    for position in Set(closedPositions) {
+      named.append((market.portfolios[position.account].id, market.marks[position.instrument].id, position))
+    }
+    named.sort {
+      ($0.account, $0.instrument, $0.position.side.sign) < ($1.account, $1.instrument, $1.position.side.sign)
+    }
+    return named.map(\.position)
+  }
 
   private mutating func endExits(of position: ClosingSide, in market: inout MarketState) {
     // The trade may have been rolled back.
