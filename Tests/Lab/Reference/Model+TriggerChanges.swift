@@ -89,7 +89,8 @@ extension Model {
   mutating func beginExitRules() {
     guard protocolRules.guardsPositions, !state.hasExitRules else { return }
     state.hasExitRules = true
-    for id in state.triggers.keys.sorted() {
+    // In the order of their table's keys, which are little-endian.
+    for id in state.triggers.keys.sorted(by: { $0.byteSwapped < $1.byteSwapped }) {
       guard let old = state.triggers[id] else { continue }
       var new = old
       let position = closable(old.order, by: old.account)
