@@ -223,9 +223,12 @@ extension NetworkTests {
         let created = create(options)
         try #require(created.code == 0, created.summary)
         let genesis = try #require(JSON.parse(folder.read("g")))
-        for section in ["trading", "risk", "custody", "listingRules"] {
+        for section in ["trading", "custody", "listingRules"] {
           #expect(genesis.keys.contains(section) == isProtected, "\(options): \(section)")
         }
+        // Every new genesis states the basis weight, because a file without it means an older value.
+        let risk = genesis["risk"].keys
+        #expect(risk.contains("basisPpm") && (risk.count > 1) == isProtected, "\(options): \(risk)")
       }
       #expect(create("--protected --no-protected").code == 2)
     }
