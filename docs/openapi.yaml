@@ -3595,6 +3595,9 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
+        days:
+          description: "The time to expiry in the round whose prices these are."
+          $ref: "#/components/schemas/Decimal"
         instruments:
           type: array
           items:

@@ -69,6 +69,8 @@ package struct ExpiryGreeksDocument: Codable, Sendable {
   package var underlying: String
   package var expiry: TimeText
   @Nullable package var forward: DecimalText?
+  /// The time to expiry in the round whose prices these are.
+  package var days: DecimalText?
   package var instruments: [Mark]
   package var height: UInt64
 }

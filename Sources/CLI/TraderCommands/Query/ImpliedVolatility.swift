@@ -15,9 +15,11 @@ struct ImpliedVolatility {
   /// price, which shortens the time by the square of that share (MARK-1).
   private let horizon: Int64
 
-  /// Nil without a forward, or in the settlement window without the open share. `remaining` is in nanoseconds.
-  init?(_ valuation: ExpiryGreeksDocument, remaining: Int64) {
+  /// Nil without a forward, or in the settlement window without the open share. The time to expiry is that of the marks, so an
+  /// order at the mark has the mark's volatility however old the round is.
+  init?(_ valuation: ExpiryGreeksDocument) {
     guard let forward = Decimal.parse(valuation.forward ?? "", scale: Decimal.moneyScale),
+      let remaining = Decimal.parse(valuation.days ?? "", scale: 6)?.multiplied(by: Duration64.day / 1_000_000),
       let share = remaining > Limits.settlementWindow ? Self.whole : valuation.openShare
     else { return nil }
     let open = Int128(min(max(0, share), Self.whole))

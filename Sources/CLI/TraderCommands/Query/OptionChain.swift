@@ -73,7 +73,7 @@ struct OptionChain {
     let nanoseconds = max(0, left ?? 0)
     let strikes = Dictionary(grouping: options) { Decimal.parse($0.strike ?? "", scale: Decimal.moneyScale) ?? 0 }
     let contracts = valuation?.contracts ?? [:]
-    let implied = valuation.flatMap { ImpliedVolatility($0, remaining: nanoseconds) }
+    let implied = valuation.flatMap { ImpliedVolatility($0) }
     let rows = strikes.sorted { $0.key < $1.key }.map { strike, options in
       func side(_ kind: String) -> OptionChainDocument.Contract? {
         options.first { $0.kind == kind }.map { Self.contract($0, strike, valued: contracts[$0.name], implied) }

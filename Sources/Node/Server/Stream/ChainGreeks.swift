@@ -70,7 +70,7 @@ private final class ExpiryGreeks: Sendable {
       if let encoded { return encoded }
       let market = source?.market(expiry: key.expiry)
       let priced = rows.map { Self.priced($0, in: market) }
-      let json = encoder.write { $0.greeks(of: key, forward: market?.forward, priced) }
+      let json = encoder.write { $0.greeks(of: key, forward: market?.forward, remaining: market?.remaining, priced) }
       encoded = json
       return json
     }

@@ -114,13 +114,14 @@ public struct MarketDataWriter: ~Copyable {
     return Array(json.bytes)
   }
 
-  /// The data of the stream event `expiryGreeks`, without its height.
-  public mutating func greeks(of key: FeedKey, forward: Price?, _ rows: [GreeksRow]) -> [UInt8] {
+  /// The data of the stream event `expiryGreeks`, without its height. `remaining` is the time to expiry in nanoseconds.
+  public mutating func greeks(of key: FeedKey, forward: Price?, remaining: Int64?, _ rows: [GreeksRow]) -> [UInt8] {
     json.removeAll()
     json.open("{")
     string("underlying", underlyings.symbol(of: key.underlying))
     string("expiry", ISO8601.format(key.expiry))
     money("forward", forward)
+    if let remaining { decimal("days", remaining / (Duration64.day / 1_000_000), scale: 6) }
     json.key("instruments")
     json.open("[")
     for row in rows {

@@ -539,6 +539,7 @@ class ExpiryGreeks(Model):
     underlying: str
     expiry: datetime
     forward: Decimal | None
+    days: Decimal | None = None
     instruments: list[Mark]
     height: int
 
