@@ -60,6 +60,7 @@ extension Replica {
   /// The committee or an address of it is another one; the host's sessions follow.
   mutating func tellMembers(into effects: inout [Effect]) {
     peers.update(clearing.validators)
+    intermission.forgetValidators()
     effects.append(.committee(index: index, members))
   }
 
@@ -131,7 +132,7 @@ extension Replica {
     tellIfLast(block, isFinal: false, at: now)
     sendLateShare(of: block, into: &effects)
     certify(hash, into: &effects)
-    if intermission.followsDeferredWork, executor.hasLeftWork { intermission.begin() }
+    intermission.noteExecuted(view: header.view, leavingWork: executor.hasLeftWork)
     if proposals.wanted != nil { answerProposal(at: now) }
     return true
   }

@@ -28,7 +28,9 @@ extension Replica {
     guard role.isValidator || message.isForObservers else { return }
     repair.noteActivity(message, from: peer, ownView: consensus.view, at: now.monotonic)
     switch message {
-    case .consensus(let message): ordering.stepConsensus(.message(from: peer, message), at: now)
+    case .consensus(let message):
+      intermission.hear(message, from: peer)
+      ordering.stepConsensus(.message(from: peer, message), at: now)
     case .lane(let message): ordering.stepLanes(.message(from: peer, message), at: now)
     case .readProbe(let nonce): answerProbe(nonce, from: peer, into: &effects)
     case .readAnswer(let nonce, let view, let entry):

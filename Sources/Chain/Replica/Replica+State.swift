@@ -44,6 +44,16 @@ extension Replica {
     set { if newValue { intermission.begin() } else { intermission.end() } }
   }
 
+  /// Whether an intermission should go on for another validator's sake. The host limits that wait.
+  public var awaitsSlowerValidator: Bool { intermission.awaitsSlowerValidator }
+
+  /// Call it before an intermission ends, or an open batch would wait out the next block. Returns whether `settle` has to follow.
+  public mutating func sealOpenBatch(at now: Moment) -> Bool {
+    guard role.isValidator, committee.n > 1, lanes.hasOpenBatch else { return false }
+    ordering.stepLanes(.seal, at: now)
+    return true
+  }
+
   var scheme: SignatureScheme { identity.scheme }
   /// Height of the ledger's last block.
   var committed: Height { commits.committed }

@@ -46,6 +46,7 @@ final class JournalDriver: @unchecked Sendable {
 
   var taken: UInt64 { gate.taken }
   var durable: UInt64 { gate.durable }
+  var holdsEffects: Bool { gate.waiting > 0 }
 
   /// Moves to `ready` the effects that need no write.
   func take(_ effects: [Effect], into ready: inout [Effect]) {

@@ -69,6 +69,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var ready: [Effect] = []
   private let wake: LoopTimer
   private let intermission: IntermissionTimer
+  /// How many records the journal has to hold before an intermission ends.
+  private var recordsAtLastCall: UInt64 = 0
   /// The replica has to settle in the next turn even if no input comes.
   private var isSettleDue: Bool = false
   /// From this size on, checking transactions takes longer than an extra write to each peer.
@@ -169,6 +171,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private func connectParts() {
     wake.action = { [weak self] in self?.feed(.tick) }
     replica.allowIntermissions()
+    intermission.awaitsSlowerValidator = { [weak self] in self?.withReplica { $0.awaitsSlowerValidator } ?? false }
+    intermission.onLastCall = { [weak self] in self?.sealOpenBatch() }
+    intermission.hasUnsentMessages = { [weak self] in self?.hasUnsentMessages ?? false }
     intermission.onEnd = { [weak self] in self?.endIntermission() }
     journal.onDurable = { [weak self] in self?.written(releasing: $0) }
     journal.onFailure = { [weak self] in self?.halt("\($0)") }
@@ -376,6 +381,15 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       replica.isInIntermission = true
     }
   }
+
+  private func sealOpenBatch() {
+    let isSealed: Bool = replica.sealOpenBatch(at: clock.now)
+    recordsAtLastCall = journal.taken + (isSealed ? 1 : 0)
+    if isSealed { settleSoon() }
+  }
+
+  /// Later records do not count, or a steady load would never let an intermission end.
+  private var hasUnsentMessages: Bool { journal.durable < recordsAtLastCall && (isSettleDue || journal.holdsEffects) }
 
   private func endIntermission() {
     replica.isInIntermission = false

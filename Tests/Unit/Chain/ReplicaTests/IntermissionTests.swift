@@ -1,6 +1,7 @@
 // What a replica does and leaves undone between two blocks, while its host reads the sockets.
 
 import Clearing
+import Consensus
 import Execution
 import Primitives
 import Replica
@@ -35,6 +36,27 @@ import Testing
     setIntermission(false, at: [0], of: cluster)
     cluster.run(for: 10 * Duration64.millisecond)
     #expect(tickets.map { cluster.nodes[0].receipts[$0]?.height } == tickets.map { _ in height + 1 })
+  }
+
+  private func vote(_ kind: VoteKind, in view: View, by voter: ValidatorIndex) -> ConsensusMessage {
+    .vote(Vote(kind: kind, epoch: 0, view: view, block: .zero, voter: voter))
+  }
+
+  @Test func `PACE-10: a mass default waits for a slower validator, but not for one that is down`() {
+    var intermission = Intermission()
+    intermission.hear(vote(.attest, in: 99, by: 1), from: 1)
+    intermission.hear(vote(.attest, in: 50, by: 2), from: 2)
+    intermission.noteExecuted(view: 100, leavingWork: false)
+    #expect(!intermission.awaitsSlowerValidator)
+
+    // The last block of a default leaves no work, and is long too.
+    for (view, leavesWork) in [(View(101), true), (102, false)] {
+      intermission.noteExecuted(view: view, leavingWork: leavesWork)
+      intermission.hear(vote(.first, in: view, by: 1), from: 1)
+      #expect(intermission.awaitsSlowerValidator)
+      intermission.hear(vote(.finalize, in: view, by: 1), from: 1)
+      #expect(!intermission.awaitsSlowerValidator)
+    }
   }
 
   @Test func `PACE-10: a validator in an intermission passes transactions on, and executes them afterwards`() throws {

@@ -18,6 +18,28 @@ struct IntermissionTimerTests {
     #expect(!isRunning)
   }
 
+  @Test(.timeLimit(.minutes(1)), arguments: [3, Int.max])
+  func `PACE-10: an intermission waits for validators and then for the journal, but not for ever`(polls: Int)
+    async throws
+  {
+    let ended = loop.makePromise(of: [String].self)
+    loop.execute { [loop] in
+      let timer = IntermissionTimer(loop: loop)
+      var steps: [String] = []
+      func poll(_ name: String) -> Bool {
+        steps.append(name)
+        return steps.count { $0 == name } < polls
+      }
+      timer.awaitsSlowerValidator = { poll("validators") }
+      timer.onLastCall = { steps.append("seal") }
+      timer.hasUnsentMessages = { poll("journal") }
+      timer.onEnd = { withExtendedLifetime(timer) { ended.succeed(steps) } }
+      #expect(timer.noteTurn(took: Self.long, isAskedFor: true))
+    }
+    let steps = try await ended.futureResult.get()
+    #expect(steps.split(separator: "seal").map(Set.init) == [["validators"], ["journal"]])
+  }
+
   /// Every turn claims to be long, and queues the next at once, for as long as the intermission runs.
   @Test(.timeLimit(.minutes(1)), arguments: [false, true])
   func `PACE-10: an intermission ends however busy the loop is`(isAskedFor: Bool) async throws {
