@@ -215,7 +215,7 @@ area("Tools") {
 }
 area("CLI") {
   // Parsing, exit codes, signing and sending, and the options and views that commands share
-  module("CommandKit", uses: ["ArgumentParser", "ServiceRuntime", "Shards", "UnixSignals"], .unoptimised)
+  module("CommandKit", uses: ["ArgumentParser", "Node", "ServiceRuntime", "Shards", "UnixSignals"], .unoptimised)
   let shared = ["CommandKit", "Maintenance", "Server"]
   // Orders, accounts, keys, queries, swaps, links, shards, private books and the vault
   module("TraderCommands", uses: shared + ["BookWallet", "InterchainServices", "VaultServices"], .unoptimised)

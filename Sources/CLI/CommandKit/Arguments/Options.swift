@@ -28,7 +28,9 @@ package struct KeyOption: ParsableArguments {
   package init() {}
 
   /// Opens the key; says on standard error what is unsafe about it.
-  package func open(socket: String?) throws -> any KeyHolder {
+  package func open(socket: String?) throws -> any KeyHolder { try Self.open(key, password: password, socket: socket) }
+
+  static func open(_ key: String, password: PasswordOption, socket: String?) throws -> any KeyHolder {
     if let held = try KeyLocator.agentKey(key) { return held }
     let loaded = try KeyLocator(socket: socket).load(key)
     for warning in loaded.warnings { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning) }

@@ -33,7 +33,9 @@ package struct LocalSocketOption: NodeChoice {
   package var api: NodeAPI { SocketOption.api(HTTPClient(socket: path)) }
   private var path: String { SocketOption.socket(given: socketPath) }
 
-  package func validate() throws {
+  package func validate() throws { try Self.validate(socketPath) }
+
+  static func validate(_ socketPath: String?) throws {
     try SocketOption.refuseURL(as: socketPath)
     guard socketPath == nil, SocketOption.variable("NOVATION_NODE") != nil else { return }
     throw ValidationError("This command is for operators, and does not work with NOVATION_NODE; give --socket.")
@@ -41,9 +43,9 @@ package struct LocalSocketOption: NodeChoice {
 }
 
 package struct SocketOption: NodeChoice {
-  private static let standardSocket: String = "/run/novation/novation.sock"
-  fileprivate static let socketHelp: ArgumentHelp = ArgumentHelp(
-    "Unix socket of the node; NOVATION_SOCKET sets the default. (default: \(standardSocket))", valueName: "socket")
+  static let socketHelp: ArgumentHelp = ArgumentHelp(
+    "Unix socket of the node; NOVATION_SOCKET sets the default. (default: \(ServiceLayout(instance: nil).socket))",
+    valueName: "socket")
   /// Made once, by `validate`, so that a command's requests share a connection and its handshake.
   private static let remoteClient: Mutex<HTTPClient?> = Mutex(nil)
   private static let releaseCheck: ReleaseCheck = ReleaseCheck()
@@ -101,9 +103,9 @@ package struct SocketOption: NodeChoice {
     }
   }
 
-  fileprivate static func socket(given path: String?) -> String { path ?? named ?? standardSocket }
+  static func socket(given path: String?) -> String { path ?? named ?? InstalledNode.defaultSocket }
 
-  fileprivate static func api(_ client: HTTPClient) -> NodeAPI {
+  static func api(_ client: HTTPClient) -> NodeAPI {
     var api = NodeAPI(client: client)
     api.releaseCheck = releaseCheck
     return api
@@ -114,7 +116,7 @@ package struct SocketOption: NodeChoice {
     throw ValidationError("--socket takes a path; give a URL as --node.")
   }
 
-  fileprivate static func variable(_ name: String) -> String? {
+  static func variable(_ name: String) -> String? {
     getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
   }
 }

@@ -11,15 +11,29 @@ package import Primitives
 package protocol Signing: ParsableArguments {
   associatedtype Node: NodeChoice
 
-  var key: KeyOption { get }
   var submit: SubmitArguments<Node> { get }
+
+  /// Of the key that signs. It needs no password.
+  func publicKey() throws -> PublicKey
+  /// Opens the key that signs, and says on standard error what is unsafe about it.
+  func openKey() throws -> any KeyHolder
 
   /// The account that `signer` signs for; nil for its own main account.
   func principal(of signer: PublicKey) throws -> AccountID?
 }
 
+/// Options that sign only with the key that `--key` names.
+package protocol NamedKeySigning: Signing {
+  var key: KeyOption { get }
+}
+
+extension NamedKeySigning {
+  package func publicKey() throws -> PublicKey { try KeyLocator(socket: submit.socket.socket).publicKey(key.key) }
+  package func openKey() throws -> any KeyHolder { try key.open(socket: submit.socket.socket) }
+}
+
 /// For what a delegated key may do too.
-package struct SigningOptions: Signing {
+package struct SigningOptions: NamedKeySigning {
   @OptionGroup package var key: KeyOption
   @OptionGroup var chosen: PrincipalOption
   @OptionGroup package var submit: SubmitOptions
@@ -32,7 +46,7 @@ package struct SigningOptions: Signing {
 }
 
 /// For what only an account's own key may do.
-package struct OwnerSigningOptions: Signing {
+package struct OwnerSigningOptions: NamedKeySigning {
   @OptionGroup package var key: KeyOption
   @OptionGroup package var chosen: SubAccountOption
   @OptionGroup package var submit: SubmitOptions
@@ -43,7 +57,7 @@ package struct OwnerSigningOptions: Signing {
 }
 
 /// For what a key does in its own name, and for none of its sub-accounts.
-package struct KeySigningOptions<Node: NodeChoice>: Signing {
+package struct KeySigningOptions<Node: NodeChoice>: NamedKeySigning {
   @OptionGroup package var key: KeyOption
   @OptionGroup package var submit: SubmitArguments<Node>
 
@@ -52,15 +66,15 @@ package struct KeySigningOptions<Node: NodeChoice>: Signing {
   package func principal(of signer: PublicKey) -> AccountID? { nil }
 }
 
-/// For validators, the custodian, the listing authority and the risk manager.
-package typealias OperatorSigningOptions = KeySigningOptions<LocalSocketOption>
+/// For the listing authority and the risk manager.
+package typealias RoleSigningOptions = KeySigningOptions<LocalSocketOption>
 
 extension Signing {
   package var duration: Duration { submit.timeout.timeout.duration }
 
   /// That the key signs for, without opening the key.
   package func account() throws -> AccountID {
-    let key = try KeyLocator(socket: submit.socket.socket).publicKey(key.key)
+    let key = try publicKey()
     return try principal(of: key) ?? AccountID(key)
   }
 
@@ -77,7 +91,7 @@ extension Signing {
     adding: (ReceiptDocument) async -> ReceiptFacts = { _ in ReceiptFacts() },
     _ actions: (NetworkTerms) async throws -> [Action]
   ) async throws {
-    let opened = try opened ?? key.open(socket: submit.socket.socket)
+    let opened = try opened ?? openKey()
     let terms = if let known { known } else { try await submit.terms(isSealed: seal?.sealed == true) }
     let actions: [Action] = try await actions(terms)
     let account: AccountID? = try principal(of: opened.publicKey)

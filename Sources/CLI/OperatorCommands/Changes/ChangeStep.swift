@@ -30,7 +30,7 @@ struct StepRefusal {
     case "unknownChange", "changeClosed":
       "nothing was sent; `novation validator status` lists the pending changes and what became of recent ones"
     case "notAuthorized":
-      "nothing was sent; check that --key is the validator's operator key, or without one its identity key"
+      "nothing was sent; give the validator's operator key with --key, or its identity key if it has named none"
     case Self.unsafeCode: "nothing was sent; fix that first, or use --unsafe to accept the outage"
     case nil: "nothing was sent; if you do mean it, add --no-strict"
     default: "nothing was sent"
@@ -121,7 +121,7 @@ struct ChangeStep {
   }
 
   private mutating func askNode(withImpact: Bool = false) async throws {
-    let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
+    let signer = try signing.publicKey()
     let path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes))
       .with("signer", signer.hex).with("impact", withImpact ? "true" : nil)
     let answer = try await signing.submit.socket.api.read(RefusalDocument.self, at: path, timeout: signing.duration)
@@ -350,7 +350,7 @@ struct ChangeStep {
   }
 }
 
-extension OperatorSigningOptions {
+extension Signing {
   func validators() async throws -> ValidatorsDocument {
     return try await submit.socket.api.read(ValidatorsDocument.self, at: RequestPath("validators"), timeout: duration)
   }

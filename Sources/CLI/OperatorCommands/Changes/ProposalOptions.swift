@@ -51,7 +51,7 @@ struct ProposalOptions: ParsableArguments {
 
   /// The identity key of the validator whose operator key signs, or else the signing key itself.
   func identity(in document: ValidatorsDocument) throws -> PublicKey {
-    let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
+    let signer = try signing.publicKey()
     return Roster(document).all.first { $0.operatorKey == signer }?.validator.key ?? signer
   }
 

@@ -75,7 +75,7 @@ extension ValidatorCommand {
 
     /// What the asked node sees that this standby lacks (GUARD-3). The declaration stands even if this read fails.
     private func concerns() async -> [String] {
-      guard let key = try? KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key),
+      guard let key = try? signing.publicKey(),
         let own = try? await signing.status().healing?.standbys.first(where: { $0.publicKey == key.hex })
       else { return [] }
       // With --no-wait the chain does not show the declaration yet.

@@ -43,7 +43,7 @@ struct StandbyVote {
   /// mistyped one.
   private func repetition() async throws -> String? {
     let roster = Roster(try await signing.validators())
-    let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
+    let signer = try signing.publicKey()
     // A record may still list a key that has lost its vote since.
     let canVote = roster.seated.contains { ($0.operatorKey ?? $0.validator.key) == signer }
     switch step {

@@ -8,13 +8,13 @@ import Primitives
 
 /// It opens the key once, so a second transaction does not ask for the password again.
 struct VoteSender {
-  private let options: SubmitArguments<LocalSocketOption>
+  private let options: SubmitArguments<OwnNodeOption>
   private let key: any KeyHolder
   private let terms: NetworkTerms
 
   init(_ signing: OperatorSigningOptions) async throws {
     options = signing.submit
-    key = try signing.key.open(socket: options.socket.socket)
+    key = try signing.openKey()
     terms = try await options.terms()
   }
 

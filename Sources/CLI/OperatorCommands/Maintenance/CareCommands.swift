@@ -16,12 +16,12 @@ struct DoctorCommand: AsyncParsableCommand {
       the node could not start or vote, if the ledger or the account history is corrupt, or if the disk does not answer.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @OptionGroup var json: JSONFlag
   @Flag(help: ArgumentHelp("Run as the child process that reads the files.", visibility: .private)) var worker = false
 
   func run() async throws {
-    guard !worker else { return await DoctorProcess.work(configurationPath: config) }
+    guard !worker else { return await DoctorProcess.work(configurationPath: node.path) }
     let diagnosis: Diagnosis = try await examine()
     if json.json {
       Terminal.output.line(JSONText.render(diagnosis))
@@ -34,9 +34,9 @@ struct DoctorCommand: AsyncParsableCommand {
   private func examine() async throws -> Diagnosis {
     let progress = Progress("doctor")
     defer { progress.finish() }
-    if let child = DoctorProcess(configurationPath: config) { return try child.diagnosis(progress: progress.update) }
-    var diagnosis = try explained { try Doctor.examine(configurationPath: config, progress: progress.update) }
-    await diagnosis.askRunningNode(configurationPath: config)
+    if let child = DoctorProcess(configurationPath: node.path) { return try child.diagnosis(progress: progress.update) }
+    var diagnosis = try explained { try Doctor.examine(configurationPath: node.path, progress: progress.update) }
+    await diagnosis.askRunningNode(configurationPath: node.path)
     return diagnosis
   }
 
@@ -70,7 +70,7 @@ struct BackupCommand: ParsableCommand {
       so a restored node cannot vote twice. Back up the identity key separately.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @Option(name: .customLong("to"), help: "Directory to create; it must not exist.", completion: .directory)
   var target: String?
   @Option(name: .customLong("into"), help: "Directory of incremental backups.", completion: .directory) var folder:
@@ -91,19 +91,19 @@ struct BackupCommand: ParsableCommand {
     let progress = Progress("backup")
     if let target {
       let manifest = try cared(progress) {
-        try Backup.make(configurationPath: config, to: target) { progress.update($0) }
+        try Backup.make(configurationPath: node.path, to: target) { progress.update($0) }
       }
       if json.json { Terminal.output.line(JSONText.render(manifest)) } else { report(manifest, target) }
-      return try requireComplete(manifest, at: target, config: config)
+      return try requireComplete(manifest, at: target, config: node.path)
     }
     for problem in BackupFolder.foreignFiles(in: folder ?? "") { Terminal.warn(problem.text) }
     let added = try cared(progress) {
-      try BackupFolder.add(configurationPath: config, to: folder ?? "", isFull: full, keep: keep ?? 7) {
+      try BackupFolder.add(configurationPath: node.path, to: folder ?? "", isFull: full, keep: keep ?? 7) {
         progress.update($0)
       }
     }
     if json.json { Terminal.output.line(JSONText.render(added)) } else { report(added) }
-    try requireComplete(added.backup, at: added.path, config: config)
+    try requireComplete(added.backup, at: added.path, config: node.path)
   }
 
   private func report(_ added: BackupFolder.Added) {
@@ -132,7 +132,7 @@ struct SnapshotCommand: ParsableCommand {
       can start from. Its manifest records the height, state root and certified height.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @Option(name: .customLong("to"), help: "Directory to create; it must not exist.", completion: .directory)
   var target: String
   @OptionGroup var json: JSONFlag
@@ -140,13 +140,13 @@ struct SnapshotCommand: ParsableCommand {
   func run() throws {
     let progress = Progress("snapshot")
     let manifest = try cared(progress) {
-      try Backup.make(configurationPath: config, to: target, history: false) { progress.update($0) }
+      try Backup.make(configurationPath: node.path, to: target, history: false) { progress.update($0) }
     }
     let summary =
       "\(printable(target)): height \(manifest.height), state root \(manifest.stateRoot), \(manifest.records) records, "
       + "\(manifest.verdict), certified at height \(manifest.certifiedHeight)"
     Terminal.output.line(json.json ? JSONText.render(manifest) : summary)
-    try requireComplete(manifest, at: target, config: config)
+    try requireComplete(manifest, at: target, config: node.path)
   }
 }
 
@@ -161,7 +161,7 @@ struct RestoreCommand: ParsableCommand {
       docs/recovery.md.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @Option(name: .customLong("from"), help: "Directory created by `novation backup`.", completion: .directory)
   var source: String?
   @Flag(help: "Move the ledger aside and let the node fetch the chain from its peers.")
@@ -205,14 +205,14 @@ struct RestoreCommand: ParsableCommand {
   func run() throws {
     let progress = Progress("restore")
     if fromPeers {
-      let kept = try cared(progress) { try Backup.restoreFromPeers(configurationPath: config) }
+      let kept = try cared(progress) { try Backup.restoreFromPeers(configurationPath: node.path) }
       if json.json { return Terminal.output.line(JSONText.render(Emptied(kept: kept))) }
       return Terminal.output.line(
         "start the node: it fetches the chain from its peers. The old ledger is kept at \(printable(kept))")
     }
     if let state {
       let (height, root, kept, mayHaveVoted, report, warnings) = try cared(progress) {
-        try StateFile.restore(configurationPath: config, from: state, isNew: newChain)
+        try StateFile.restore(configurationPath: node.path, from: state, isNew: newChain)
       }
       for warning in warnings { Terminal.warn(printable(warning)) }
       if json.json {
@@ -235,12 +235,12 @@ struct RestoreCommand: ParsableCommand {
       return Terminal.output.write(report.render(style: Terminal.output.style))
     }
     let (manifest, kept, warnings) = try cared(progress) {
-      try Backup.restore(configurationPath: config, from: source ?? "", history: !withoutHistory) {
+      try Backup.restore(configurationPath: node.path, from: source ?? "", history: !withoutHistory) {
         progress.update($0)
       }
     }
     for warning in warnings { Terminal.error.line(printable("warning: \(warning)")) }
-    let report = try explained { try StateFile.resumption(configurationPath: config, kept: kept) }
+    let report = try explained { try StateFile.resumption(configurationPath: node.path, kept: kept) }
     if json.json {
       return Terminal.output.line(
         JSONText.render(Result(restored: manifest, kept: kept, resumption: report, warnings: warnings)))
@@ -266,7 +266,7 @@ struct PruneCommand: ParsableCommand {
       history. With that setting, a running node prunes automatically.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @Option(help: "Blocks to keep, at least 100. (default: from ledger.keep_blocks, keep_age and keep_size)")
   var keepBlocks: UInt64?
   @Flag(help: "Shrink the ledger file to release disk space.") var compact = false
@@ -282,7 +282,7 @@ struct PruneCommand: ParsableCommand {
   func run() throws {
     let progress = Progress("prune")
     let report = try cared(progress) {
-      try Prune.run(configurationPath: config, keep: keepBlocks, isCompact: compact, isTrial: dryRun) {
+      try Prune.run(configurationPath: node.path, keep: keepBlocks, isCompact: compact, isTrial: dryRun) {
         progress.update($0)
       }
     }

@@ -22,7 +22,7 @@ struct DailyReportCommand: ParsableCommand {
       is unfinished or partly pruned is refused. See docs/spec/operations/reports.md.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @Option(help: "Directory that gets a folder for the day.", completion: .directory) var into: String = "."
   @Option(help: "Day on which the cut-off lies, such as 2026-03-25. (default: the latest finished day)")
   var date: DayArgument?
@@ -44,7 +44,7 @@ struct DailyReportCommand: ParsableCommand {
     let result: Result
     do {
       defer { progress.finish() }
-      let (path, summary) = try DailyReport(configurationPath: config, progress: progress)
+      let (path, summary) = try DailyReport(configurationPath: node.path, progress: progress)
         .write(end(), as: Set(format.isEmpty ? ReportFormat.allCases : format), into: into)
       result = Result(path: path, summary: summary)
     } catch {

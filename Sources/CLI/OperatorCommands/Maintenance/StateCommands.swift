@@ -17,7 +17,7 @@ struct ExportStateCommand: ParsableCommand {
       with that block and its votes. `novation verify` checks it, and `novation genesis resume` creates a genesis from it.
       """)
 
-  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @OptionGroup var node: ConfigOption
   @Option(help: "File to write; it must not exist.", completion: .file()) var out: String
   @Option(
     help: "Export the state after the last block before this time instead, for a chain that is ahead of the clocks.")
@@ -42,7 +42,7 @@ struct ExportStateCommand: ParsableCommand {
   func run() throws {
     let report = try explained {
       try StateFile.export(
-        configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments,
+        configurationPath: node.path, to: out, before: before?.value, base: from, dropsPayments: dropPayments,
         isLedgerOnly: ledgerOnly)
     }
     for warning in report.warnings { Terminal.warn(warning) }

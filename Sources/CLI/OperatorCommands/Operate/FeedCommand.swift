@@ -22,7 +22,8 @@ struct FeedCommand: AsyncParsableCommand {
       every setting, and how to choose the venues.
       """)
 
-  @Option(help: "Configuration file.") var config: String
+  @Option(help: "Configuration file. (default with --check or --once: that of the installed feeder)")
+  var config: String?
   @Flag(help: "Check the configuration, print one line and exit. Contacts nobody.") var check: Bool = false
   @Flag(
     help: "Ask each venue once, show the replies beside the result and exit, with 1 if any is dropped. Needs no node.")
@@ -37,8 +38,18 @@ struct FeedCommand: AsyncParsableCommand {
     }
   }
 
+  /// The installed feeder's file is no default for feeding, because its service does that already.
+  private func configurationPath() throws -> String {
+    if let config { return config }
+    guard check || once, let installed = ServiceLayout(instance: nil).feeder else {
+      throw ValidationError("Give --config, or start the installed feeder with `systemctl start novation-oracle`.")
+    }
+    return installed
+  }
+
   func run() async throws {
-    let settings: FeederConfiguration = try explained { try FeederConfiguration.load(from: config) }
+    let path: String = try configurationPath()
+    let settings: FeederConfiguration = try explained { try FeederConfiguration.load(from: path) }
     if check { return describe(settings) }
     if once { return try await fetchOnce(settings) }
     clock.apply()

@@ -31,7 +31,7 @@ struct InstrumentCommand: AsyncParsableCommand {
     @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26, or one underlying, such as BTC.")
     var instruments: [String] = []
     @Option(help: "The underlying, as an option.") var underlying: String?
-    @OptionGroup var signing: OperatorSigningOptions
+    @OptionGroup var signing: RoleSigningOptions
 
     var symbol: String? { underlying ?? instruments.first { InstrumentName.isSymbol($0.uppercased()) } }
 
@@ -92,7 +92,7 @@ struct InstrumentCommand: AsyncParsableCommand {
     @Option(help: "Price step in USD, a multiple of 0.001.") var tick: MoneyArgument
     @Option(help: "Quantity step in contracts.") var lot: QuantityArgument
     @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instruments: [String]
-    @OptionGroup var signing: OperatorSigningOptions
+    @OptionGroup var signing: RoleSigningOptions
 
     func validate() throws {
       let most = Limits.maxListingsPerAction
@@ -173,7 +173,7 @@ struct InstrumentCommand: AsyncParsableCommand {
     @Option(help: "Quantity step of futures; 0 lists none.") var futureLot: QuantityArgument?
     @Option(help: "Number of the underlying's instruments at which the rule stops listing.") var limit: Int?
     @Flag(help: "End the rule.") var off: Bool = false
-    @OptionGroup var signing: OperatorSigningOptions
+    @OptionGroup var signing: RoleSigningOptions
 
     func validate() throws {
       let values: [Any?] = [

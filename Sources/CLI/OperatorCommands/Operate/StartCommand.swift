@@ -14,7 +14,7 @@ struct StartCommand: AsyncParsableCommand {
     commandName: "start", abstract: "Run a node in the foreground.",
     discussion: "Stops on SIGTERM or SIGINT. Messages go to standard error.")
 
-  @Option(help: "Configuration file.") var config: String
+  @OptionGroup var config: ConfigOption
   @Flag(help: "Check the configuration, genesis, identity and ledger, print one line and exit.") var check = false
   @Flag(help: "With --check: print one JSON document.") var json = false
   @Option(help: "Publish a devnet's synthetic prices, from its seed, in place of a feeder's. Test networks only.")
@@ -35,7 +35,7 @@ struct StartCommand: AsyncParsableCommand {
     if !check { ProcessLog.start() }
     let node = try explained {
       try NodeSetup(
-        configurationPath: config, syntheticSeed: syntheticSeed, claimedVersion: claimedVersion,
+        configurationPath: config.path, syntheticSeed: syntheticSeed, claimedVersion: claimedVersion,
         clockError: Int64(clockAhead) * Duration64.second)
     }
     if check {

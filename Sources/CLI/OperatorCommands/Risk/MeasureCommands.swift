@@ -13,7 +13,7 @@ extension RiskCommand {
   struct Target: ParsableArguments {
     @Argument(help: "Underlying, such as BTC.") var underlying: String
     @OptionGroup var measure: MeasureOptions
-    @OptionGroup var signing: OperatorSigningOptions
+    @OptionGroup var signing: RoleSigningOptions
 
     func validate() throws {
       if measure.reason?.isEmpty != false { throw ValidationError("Give a --reason, which all traders will see.") }
@@ -125,7 +125,7 @@ struct MeasureOptions: ParsableArguments {
   }
 }
 
-extension OperatorSigningOptions {
+extension Signing {
   /// Nil if the network's protocol version has no measures.
   func measuresIfSupported() async throws -> MeasuresInForce? {
     let status = try await status()

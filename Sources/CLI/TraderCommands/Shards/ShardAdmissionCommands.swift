@@ -156,7 +156,7 @@ extension ShardCommand {
     /// The active one, but at least the first with shards: a genesis can be prepared before that upgrade.
     let version: ProtocolVersion
 
-    init(_ socket: LocalSocketOption, timeout: Duration) async throws(CommandFailure) {
+    init(_ socket: some NodeChoice, timeout: Duration) async throws(CommandFailure) {
       let document = try await socket.api.read(
         GenesisDocument.self, at: RequestPath("genesis").with("proof", "true"), timeout: timeout)
       guard let bytes: [UInt8] = document.bytes.flatMap({ Hex.decode($0) }),

@@ -67,17 +67,20 @@ public struct NodeSetup: Sendable {
 
   public func loadIdentity() throws -> SigningKey {
     let loaded = try loadIdentityFile()
-    let passwordFile = configuration.identity.passwordFile
-    return try loaded.open { () throws(KeyError) in
-      guard let source = SecretSource(passwordFile) else {
-        do throws(KeyError) {
-          return try Password.prompt("Password of \(loaded.path): ")
-        } catch {
-          // A process in the background has a terminal, and reads nothing from it.
-          throw KeyError(error.message, hint: "set identity.password_file in \(configurationPath)")
-        }
-      }
-      return try Password.read(from: source.forService(of: configurationPath))
+    return try loaded.open { () throws(KeyError) in try identityPassword(of: loaded) }
+  }
+
+  /// The password from `given`, or else from the configured file, or else from the terminal.
+  public func identityPassword(of file: LoadedKeyFile, from given: SecretSource? = nil) throws(KeyError) -> SecretBytes
+  {
+    if let source = given ?? SecretSource(configuration.identity.passwordFile)?.forService(of: configurationPath) {
+      return try Password.read(from: source)
+    }
+    do throws(KeyError) {
+      return try Password.prompt("Password of \(file.path): ")
+    } catch {
+      // A process in the background has a terminal, and reads nothing from it.
+      throw KeyError(error.message, hint: "set identity.password_file in \(configurationPath)")
     }
   }
 

@@ -20,6 +20,19 @@ public struct ServiceLayout: Sendable {
     guard path == configuration, instance.map(Self.isInstance) ?? true else { return nil }
   }
 
+  /// The nodes that have a configuration on this host, sorted by the file's name. An instance is told from other files, such as
+  /// the feeder's, by its key or its home.
+  public static var installed: [ServiceLayout] {
+    FileAccess.names(in: directory).compactMap { ServiceLayout(configuration: directory + "/" + $0) }
+      .filter { $0.instance == nil || FileAccess.exists($0.identity) || FileAccess.exists($0.home) }
+  }
+
+  /// The node that a command means if it names none: that of `novation.service`, or else the only instance.
+  public static var standard: ServiceLayout? {
+    let all = installed
+    return all.count == 1 ? all[0] : all.first { $0.instance == nil }
+  }
+
   public var configuration: String { "\(Self.directory)/\(instance ?? "novation").toml" }
   public var identity: String { "\(Self.directory)/\(instance ?? "identity").key" }
   public var password: String { "\(Self.directory)/\(instance ?? "identity").password" }
