@@ -51,6 +51,7 @@ extension Replica {
       return
     }
     if let fault = faultInChain(Array(fresh)) {
+      noteUnfitting(Array(fresh), from: peer)
       return refuse("blocks: \(fault)", of: peer, at: now.monotonic, into: &effects)
     }
     let lastHash = last.proposal.header.hash(chain: chain)
@@ -166,7 +167,7 @@ extension FinalBlock {
   /// The certificate of a block that names it. That of its state proves that it is final as well (CONS-8): the last
   /// block of a ledger always has one, while its own finality may have come with a descendant, and where the network
   /// stands still that one does not come. It is all that an observer needs.
-  fileprivate func ownProof(chain: Digest, forObserver: Bool) -> Certificate? {
+  func ownProof(chain: Digest, forObserver: Bool) -> Certificate? {
     let hash = proposal.header.hash(chain: chain)
     let state = stateCertificate.flatMap { $0.kind == .state && $0.block == hash ? $0 : nil }
     if forObserver, let state { return state }

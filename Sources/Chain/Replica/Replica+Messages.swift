@@ -30,6 +30,7 @@ extension Replica {
     switch message {
     case .consensus(let message):
       intermission.hear(message, from: peer)
+      if case .status(let status) = message { noteFinality(in: status, from: peer) }
       ordering.stepConsensus(.message(from: peer, message), at: now)
     case .lane(let message): ordering.stepLanes(.message(from: peer, message), at: now)
     case .readProbe(let nonce): answerProbe(nonce, from: peer, into: &effects)

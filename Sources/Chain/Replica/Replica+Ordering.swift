@@ -71,6 +71,7 @@ extension Replica {
     case .report(let peer, let fault):
       if case .badSignature = fault { peers.chargeFalseSignature(to: peer, at: now, into: &effects) }
       if case .badRelay = fault { peers.chargeFalseRelay(to: peer, at: now.monotonic) }
+      if case .conflictingFinality = fault { noteConflictingFinality(seenBy: peer) }
       effects.append(.report(peer, "\(fault)"))
     case .diverged(let height, let ours, let theirs):
       effects.append(

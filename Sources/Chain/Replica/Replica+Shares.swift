@@ -29,6 +29,7 @@ extension Replica {
     return CommitteeReadiness(
       own: own, isInSync: isInSync, quorum: committee.quorum,
       voting: committee.keys.indices.map { $0 == own ? isVoting : roster.isVoting($0, at: now) },
+      withoutJournal: committee.keys.indices.filter { $0 == own ? consensus.isAmnesiac : roster.isAmnesiac($0) },
       active: repair.active.map { holders(of: $0) }, next: repair.next.map { holders(of: $0) },
       awaitsFirstKey: schedule.settings.isOn && schedule.active == nil,
       isChanging: isCommitteeOver || schedule.successors != nil, reach: sendsEchoes ? peers.reach : nil, now: now)
@@ -37,7 +38,8 @@ extension Replica {
   /// A validator that has just started is not behind yet, because nobody has told it how far the chain is.
   private var isInSync: Bool { !isBehind && (role.isObserver || catchUp.told >= min(committee.f + 1, committee.n - 1)) }
 
-  private var isVoting: Bool { isInSync && !consensus.isAmnesiac }
+  /// Whether the others can count on this validator's votes, also after its next restart.
+  private var isVoting: Bool { isInSync && !consensus.isAmnesiac && !hasLostFiles }
 
   /// After each final block. A sharing for another set is numbered by that set's indices, so it has a repair of its own.
   mutating func followSharings(at now: Instant, into effects: inout [Effect]) {

@@ -49,6 +49,7 @@ public struct Replica {
   var follower: Follower = Follower()
   var catchUp: CatchUp
   var laterPeers: LaterPeers
+  var claims: FinalityClaims = FinalityClaims()
   var sync: StateSynchronizer
   var checkpoints: CheckpointSchedule = CheckpointSchedule()
 
@@ -62,6 +63,9 @@ public struct Replica {
   var bundles: BundleSender = BundleSender()
   /// Chooses the timer and batch settings. It outlasts committees.
   public internal(set) var tuner: Tuner
+
+  /// The host sets this while a restart would not find the node's files. The others then do not count on it (SHARE-7).
+  public var hasLostFiles: Bool = false
 
   /// Blocks and messages met so far, for status and metrics.
   public internal(set) var counters: Counters = Counters()
@@ -274,6 +278,7 @@ public struct Replica {
     repair.begin(index: index, validators: committee.n)
     successorRepair.begin(in: committee.keys)
     seat = SeatCheck(settings: settings.consensus)
+    claims = FinalityClaims()
     ordering.apply(tuner.profile)
     giveCoin(at: now)
     ordering.start(after: finalView > 0 ? blocks[blocks.finalTip.hash]?.cut : nil, at: now)

@@ -47,6 +47,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
   private var isReadHeld: Bool = false
   private var isOver: Bool = false
   private var reason: String?
+  private var isGarbled: Bool = false
 
   /// `secure` is given where this node dialled.
   init(channel: any NIOCore.Channel, secure: SecureChannel?, loops: PeerLoops) {
@@ -77,7 +78,9 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
   func channelActive(context: ChannelHandlerContext) { begin() }
 
   private func begin() {
-    tellSession { [address = channel.remoteAddress] in $0.linkConnected(to: address) }
+    tellSession { [remote = channel.remoteAddress, local = channel.localAddress] in
+      $0.linkConnected(to: remote, from: local)
+    }
     var output: [UInt8] = []
     do {
       try secure?.start(into: &output)
@@ -108,7 +111,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
 
   func channelInactive(context: ChannelHandlerContext) {
     isOver = true
-    tellSession { [reason] in $0.linkClosed(reason: reason) }
+    tellSession { [reason, isGarbled] in $0.linkClosed(reason: reason, isGarbled: isGarbled) }
   }
 
   /// A dial that fails is never active, so it never becomes inactive either.
@@ -134,6 +137,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
         try secure?.receive($0, output: &arrival.reply, messages: &arrival.messages)
       }
     } catch {
+      isGarbled = true
       return fail("\(error)")
     }
     if secure?.isEstablished == true, let key = secure?.remoteKey {

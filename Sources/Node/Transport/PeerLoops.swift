@@ -38,6 +38,12 @@ final class PeerLoops: Sendable {
     ServerBootstrap(group: sockets)
       .serverChannelOption(.backlog, value: Int32(Self.backlog))
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      // Without a free descriptor a connection stays in the queue, and the loop would try to accept it without a pause.
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(AcceptBackoffHandler(shouldForwardIOErrorCaught: false))
+        }
+      }
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.maxMessagesPerRead, value: readsPerPass)
       .childChannelOption(.recvAllocator, value: Self.receiveBuffers)

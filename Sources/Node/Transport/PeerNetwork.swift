@@ -142,6 +142,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private var failures = LogLimit()
   /// When it is to be said that somebody cannot be reached.
   private var unreached: [AgreementPublicKey: Instant] = [:]
+  private var dialFaults: DialFaults = DialFaults()
   /// DUP-3, DUP-4.
   var lives: LifeGuard
   /// DUP-4: another process goes on with this node's key.
@@ -177,6 +178,7 @@ public final class PeerNetwork: @unchecked Sendable {
     sessions = Array(repeating: nil, count: members.count + configuration.observersMax)
     traffic = Array(repeating: PeerTraffic(), count: members.count)
     toldAt = [:]
+    dialFaults.keep { [keys, configuration] in keys.contains($0) || configuration.named[$0] != nil }
     tellGate()
   }
 
@@ -197,6 +199,30 @@ public final class PeerNetwork: @unchecked Sendable {
   /// The newest version of the protocol that a peer runs; nil without a session.
   public func newestVersion(of peer: Int) -> ProtocolVersion? {
     sessions.indices.contains(peer) ? sessions[peer]?.newestVersion : nil
+  }
+
+  /// The validators, and then the peers of the configuration, that cannot be reached.
+  public var unreachedPeers: [UnreachedPeer] {
+    let now = Clock.monotonic
+    func unreached(_ key: AgreementPublicKey?, _ name: String, _ target: (host: String, port: Int)) -> UnreachedPeer? {
+      guard let fault = key.flatMap({ dialFaults.lasting(of: $0, at: now) }) else { return nil }
+      let address = SocketAddressText(host: target.host, port: UInt16(clamping: target.port))
+      return UnreachedPeer(name: name, address: "\(address)", fault: fault)
+    }
+    let validators = members.indices.filter { isDialled($0) && !isConnected($0) }.compactMap {
+      unreached(keys[$0], members[$0].name, address(of: members[$0]))
+    }
+    let named = configuration.named.filter { !keys.contains($0.key) }.sorted { $0.key < $1.key }
+    return validators + named.compactMap { unreached($0.key, "a peer of network.peers", $0.value) }
+  }
+
+  private func address(of member: Validator) -> (host: String, port: Int) {
+    configuration.addresses[member.key] ?? (member.host, Int(member.port))
+  }
+
+  private func note(_ fault: DialFault, of key: AgreementPublicKey?) {
+    guard let key, keys.contains(key) || configuration.named[key] != nil else { return }
+    dialFaults.note(fault, of: key, at: Clock.monotonic)
   }
 
   /// The number of a connected node that is no validator.
@@ -400,7 +426,10 @@ public final class PeerNetwork: @unchecked Sendable {
   /// Ends the session with an observer, or with a validator that has no place for this one.
   public func dismiss(_ peer: Int, _ reason: String) {
     guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
-    if peer < validatorCount, let key = session.remoteKey { full.insert(key) }
+    if peer < validatorCount, let key = session.remoteKey {
+      full.insert(key)
+      note(.full, of: key)
+    }
     session.fail(reason)
   }
 
@@ -499,7 +528,7 @@ public final class PeerNetwork: @unchecked Sendable {
       !dialling.contains(remote)
     else { return }
     let member = members[peer]
-    let target = configuration.addresses[member.key] ?? (member.host, Int(member.port))
+    let target = address(of: member)
     dialling.insert(remote)
     let isSlow: Bool = slowDials[remote] == nil
     if isSlow {
@@ -534,6 +563,7 @@ public final class PeerNetwork: @unchecked Sendable {
   func notReached(
     _ key: AgreementPublicKey, _ name: String, _ target: (host: String, port: Int), _ error: any Error
   ) {
+    note(DialFault(error), of: key)
     let now = Clock.monotonic
     let due = unreached[key] ?? now + 5 * Duration64.second
     let isDue = due <= now
@@ -636,10 +666,12 @@ public final class PeerNetwork: @unchecked Sendable {
     }
     guard let said = Greeting(heard: session.remotePayload) else { return session.fail("malformed handshake payload") }
     guard said.canTalk(to: greeting) else {
+      note(.version(said.newest), of: session.remoteKey)
       return session.fail(
         "the peer runs protocol version \(said.newest) and this node runs \(configuration.newestVersion); they may differ by at most one, so upgrade the older node"
       )
     }
+    if let key = session.remoteKey { dialFaults.forget(key) }
     session.newestVersion = said.newest
     if let life = said.life { session.other = life }
     guard let peer = place(of: session), peer != index else { return session.fail("no free observer slot") }
@@ -731,6 +763,7 @@ public final class PeerNetwork: @unchecked Sendable {
 
   func closed(_ session: PeerSession, reason: String?) {
     endDial(of: session)
+    if let fault = session.dialFault { note(fault, of: session.dialled) }
     let peer = session.peer ?? session.dialled.flatMap { keys.firstIndex(of: $0) }
     if let reason, let unsaid = closings.next(at: Clock.monotonic) {
       let name = peer.map(name) ?? "unknown"

@@ -59,8 +59,12 @@ final class PeerSession: @unchecked Sendable {
   /// Messages can be sent.
   private var isEstablished: Bool = false
   private var isOver: Bool = false
+  /// The dial has led to this node's own listener.
+  private var isToItself: Bool = false
   private var inHandshake: Bool = true
   private var reason: String?
+  /// Why a dial ended before the other side had answered the handshake. Set when the connection has closed.
+  private(set) var dialFault: DialFault?
 
   init(network: PeerNetwork, link: PeerLink, dialled: AgreementPublicKey?, isSlowDial: Bool) {
     self.network = network
@@ -109,6 +113,7 @@ final class PeerSession: @unchecked Sendable {
   func linkOpened() {
     deadline = network.loop.scheduleTask(in: network.dialTimeout(isSlow: isSlowDial)) { [self] in
       // OBS-7: a slow inbound handshake keeps nobody out, because newer ones evict it.
+      if dialled != nil, !isEstablished { dialFault = .mute }
       guard dialled == nil, isEstablished || network.lacksValidator else { return fail("handshake timed out") }
       let end: Instant = openedAt + network.configuration.timeouts.slowHandshake
       deadline = network.loop.scheduleTask(in: .nanoseconds(end - Clock.monotonic)) { [self] in
@@ -117,8 +122,12 @@ final class PeerSession: @unchecked Sendable {
     }
   }
 
-  func linkConnected(to address: SocketAddress?) {
+  func linkConnected(to address: SocketAddress?, from local: SocketAddress?) {
     remoteAddress = address
+    if dialled != nil, let host = address?.ipAddress, host == local?.ipAddress {
+      let own = network.configuration
+      isToItself = address?.port == own.listenPort && [host, "0.0.0.0", "::"].contains(own.listenHost)
+    }
     isConnected = true
     guard dialled == nil, !isOver else { return }
     guard let secure = network.admit(self) else { return close() }
@@ -164,8 +173,11 @@ final class PeerSession: @unchecked Sendable {
     }
   }
 
-  /// `reason` is nil unless the link itself ended the connection.
-  func linkClosed(reason: String?) {
+  /// `reason` is nil unless the link itself ended the connection. `isGarbled`: it did so because of the bytes that it read.
+  func linkClosed(reason: String?, isGarbled: Bool = false) {
+    if dialled != nil, !isEstablished, !isOver {
+      dialFault = isGarbled ? .otherService : isToItself ? .ownAddress : .rejected
+    }
     isOver = true
     guard isConnected else { return }
     isConnected = false

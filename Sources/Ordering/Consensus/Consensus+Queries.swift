@@ -20,6 +20,8 @@ extension Consensus {
   public var voteFloor: View { floor }
   public var lastFinalView: View { lastFinal.view }
   public var lastFinalHash: Digest { lastFinal.hash }
+  /// The certificate of the highest view that is known to have a final block.
+  public var highestFinalCertificate: Certificate? { highestFinal }
   public var lastStateFinalHeight: Height { head.height }
   public var lastStateFinalView: View { head.view }
   /// D of the timers, in nanoseconds.

@@ -121,6 +121,19 @@ public struct StatusDocument: Codable, Sendable {
     }
   }
 
+  /// A time in which no block has become final on this node.
+  public struct Halt: Codable, Sendable {
+    /// Since the last block, or since the node started.
+    public var seconds: Int64
+    /// True if this node knows that no block can ever follow, so that the network has to be resumed.
+    public var permanent: Bool
+
+    public init(seconds: Int64, permanent: Bool) {
+      self.seconds = seconds
+      self.permanent = permanent
+    }
+  }
+
   /// The progress of a node that is behind.
   public struct Sync: Codable, Sendable {
     /// The network's height, as far as this node knows.
@@ -185,6 +198,8 @@ public struct StatusDocument: Codable, Sendable {
   public var syncing: Bool
   /// The network's height and this node's progress while it is `syncing`; otherwise null.
   @Nullable public var sync: Sync?
+  /// Present once no block has come for ten seconds, or for four heartbeats if that is longer.
+  public var halt: Halt?
   /// Number of connected validators.
   public var peers: Int
   /// Number of observers connected to this node.
@@ -236,7 +251,8 @@ public struct StatusDocument: Codable, Sendable {
   public var allowanceWarnings: [String]?
   /// Present while there are leveraged positions, and no backstop provider could take any over. The wording may change.
   public var backstopWarning: String?
-  /// About surfaces that are carried or overdue, and about prices for which this validator has at most one source.
+  /// About surfaces that are carried or overdue, prices without a spare publisher, and this validator's own prices: missing,
+  /// far from the median, or from at most one source.
   /// Absent while there are none. The wording may change.
   public var priceWarnings: [String]?
   public var warnings: [String]

@@ -75,7 +75,7 @@ public struct NodeAPI: Sendable {
     guard reply.status == 200 else {
       var refusal = Self.refusal(reply)
       if refusal.code == "noQuorum", !suggestsLocalReads {
-        refusal.failure.hint = "see `novation status`, and try again"
+        refusal.failure.hint = "see `novation status`"
       }
       throw refusal.failure
     }

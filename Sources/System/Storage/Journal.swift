@@ -1,4 +1,5 @@
 public import Ledger
+import Platform
 public import Primitives
 
 /// The node's memory of what it has sent: an append-only file, synced once a turn before anything of the turn leaves.
@@ -134,6 +135,7 @@ public final class Journal {
     let isUsable = failure == nil
     if isUsable { try sync() }
     if let failure, failure.kind == .closed { throw failure }
+    let spare = spare?.presence == .inPlace ? spare : nil
     let written = try Self.writeNew(beside: path, owner: owner, generation: generation + 1, records: records, in: spare)
     if case .damaged = contents.condition, !isUsable { try PosixFile.rename(path, to: path + ".damaged") }
     try written.space.rename(to: path)
@@ -145,6 +147,26 @@ public final class Journal {
     pending = []
     try synchroniseName()
     return replaced
+  }
+
+  /// Whether a node that starts now would find this journal.
+  public var presence: FilePresence { space?.presence ?? .deleted }
+
+  /// Writes a deleted journal again from the open file, which has every record. A file that has taken its path is kept under
+  /// a name with `.replaced`, unless another process has it open. Does nothing unless the journal is `deleted`.
+  public func restore() throws(StoreError) {
+    guard let space, space.presence == .deleted else { return }
+    try sync()
+    let found = try JournalFormat.contents(of: try space.file.readAll(), owner: owner, path: path)
+    guard case .clean = found.condition, found.end == end else {
+      throw StoreError(.damaged, "The deleted journal \(path) is damaged.")
+    }
+    try PosixFile.makeDirectory(FilePaths.directory(of: path))
+    if let other = try PosixFile.open(path, readOnly: true) {
+      guard other.tryLock() else { throw StoreError(.inUse, "\(path) is open in another process.") }
+      try PosixFile.rename(path, to: path + ".replaced")
+    }
+    try rewrite(keeping: found.records)
   }
 
   // MARK: - Parts

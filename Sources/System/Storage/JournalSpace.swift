@@ -46,6 +46,12 @@ public final class JournalSpace: @unchecked Sendable {
 
   deinit { if isTemporary { PosixFile.remove(path) } }
 
+  /// A copy over the file shows only if it has another length.
+  var presence: FilePresence {
+    let presence = file.presence(at: path)
+    return presence == .inPlace && (try? file.size()) ?? capacity != capacity ? .overwritten : presence
+  }
+
   /// Durable on return. The file grows if necessary.
   func write(_ bytes: [UInt8], at offset: Int) throws(StoreError) {
     try reserve(offset + bytes.count)

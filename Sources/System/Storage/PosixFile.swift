@@ -73,6 +73,18 @@ final class PosixFile: Sendable {
     return Int(status.st_size)
   }
 
+  /// Whether `name` still leads to this file. A path that cannot be examined counts as doing so.
+  func presence(at name: String) -> FilePresence {
+    var (opened, named) = (stat(), stat())
+    guard fstat(descriptor, &opened) == 0 else { return .inPlace }
+    if stat(name, &named) == 0 {
+      if named.st_dev == opened.st_dev, named.st_ino == opened.st_ino { return .inPlace }
+    } else if errno != ENOENT, errno != ENOTDIR {
+      return .inPlace
+    }
+    return opened.st_nlink == 0 ? .deleted : .moved
+  }
+
   func readAll() throws(StoreError) -> [UInt8] { try read(try size(), at: 0) }
 
   /// Fewer bytes only where the file ends. What the disk cannot deliver is an error that `isUnreadable`.

@@ -16,6 +16,8 @@ public struct CommitteeReadiness: Sendable {
     public let states: [ShareState]
 
     public var count: Int { states.count { $0 == .held } }
+    /// Whether so many are known to lack their share that the rest cannot repair one (SHARE-1).
+    public var isBeyondRepair: Bool { states.count { $0 != .missing } < threshold }
     var holding: [Int] { states.indices.filter { states[$0] == .held } }
   }
 
@@ -41,6 +43,8 @@ public struct CommitteeReadiness: Sendable {
   public let quorum: Int
   /// Who is in sync and votes, in the order of the committee.
   public let voting: [Bool]
+  /// The validators whose last word was that they withhold their votes, because they may have forgotten some (CONS-10).
+  public let withoutJournal: [Int]
   /// Of the sharing that signs; nil without a group key, and while a committee hands over.
   public let active: Holders?
   /// Of the sharing that signs from the next epoch on, once it is known.

@@ -19,6 +19,8 @@ struct PeerRoster {
   }
 
   private var peers: [Peer]
+  /// Outlasts sessions, because a restart does not bring a journal back.
+  private var amnesiacs: Set<ValidatorIndex> = []
   private let voteLifetime: Instant
 
   /// - Parameter heartbeat: the interval between the blocks of an idle network.
@@ -43,6 +45,12 @@ struct PeerRoster {
       if !known.nonceEpochs.contains(epoch) { known.nonceEpochs = known.nonceEpochs.suffix(1) + [epoch] }
     }
   }
+
+  mutating func note(isAmnesiac: Bool, from peer: ValidatorIndex) {
+    if isAmnesiac { amnesiacs.insert(peer) } else { amnesiacs.remove(peer) }
+  }
+
+  func isAmnesiac(_ peer: Int) -> Bool { amnesiacs.contains(ValidatorIndex(truncatingIfNeeded: peer)) }
 
   mutating func noteNewSharing() {
     for peer in peers.indices { peers[peer].sawNextSharing = !peers[peer].nonceEpochs.isEmpty }

@@ -102,6 +102,7 @@ struct ShareRepair {
       roster.note(voteIn: vote.view, from: peer, ownView: ownView, at: now)
     // A slow election has no votes for a long time, and only validators that may vote take part.
     case .consensus(.election(let message)): roster.note(voteIn: message.view, from: peer, ownView: ownView, at: now)
+    case .consensus(.status(let status)): roster.note(isAmnesiac: status.amnesiac, from: peer)
     case .nonces(let batch): roster.note(noncesOf: batch.keyEpoch, from: peer)
     default: break
     }

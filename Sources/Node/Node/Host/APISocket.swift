@@ -30,7 +30,10 @@ public final class APISocket: Sendable {
   /// Where the server binds. NIO unlinks this path when the listener closes, whoever owns it by then, so it is a private
   /// name that `publish` renames. A path that leaves no room for the suffix is bound directly.
   public let bindPath: String
-  private let lock: Int32
+  private let heldLock: Mutex<Int32>
+  private var lock: Int32 { heldLock.withLock { $0 } }
+  /// The inode of the socket while this node listens at `path`, or believes so.
+  private let published: Mutex<ino_t?> = Mutex(nil)
   private let publishError: Mutex<NodeError?> = Mutex(nil)
 
   /// Claims `path` and removes a socket that a crashed process left there.
@@ -39,7 +42,8 @@ public final class APISocket: Sendable {
     let privatePath: String = "\(path).\(getpid())"
     self.path = path
     bindPath = privatePath.utf8.count <= UnixSocketPath.bytesMax ? privatePath : path
-    lock = if let inherited = Self.inheritedLock(path + ".lock") { inherited } else { try Self.takeLock(for: path) }
+    let inherited = Self.inheritedLock(path + ".lock")
+    heldLock = if let inherited { Mutex(inherited) } else { Mutex(try Self.takeLock(for: path)) }
     do throws(NodeError) {
       try Self.vacate(path)
       if bindPath != path { try Self.vacate(bindPath) }
@@ -54,6 +58,9 @@ public final class APISocket: Sendable {
 
   /// Moves the listening socket from `bindPath` to `path`. Returns false, and sets `failure`, if the path is taken.
   public func publish() -> Bool {
+    let inode = Self.inode(at: bindPath)
+    // A failure counts too, so that `reclaimIfLost` tries again.
+    defer { published.withLock { $0 = inode ?? 0 } }
     guard bindPath != path else { return true }
     do throws(NodeError) {
       try Self.vacate(path)
@@ -68,8 +75,32 @@ public final class APISocket: Sendable {
     }
   }
 
+  /// FILES-1: true if the published socket is gone, and the path is free and claimed again. The caller then binds and publishes
+  /// anew. Throws if something else has the path, or if its directory is gone.
+  public func reclaimIfLost() throws(NodeError) -> Bool {
+    try published.withLock { (published) throws(NodeError) in
+      guard let inode = published, Self.inode(at: path) != inode else { return false }
+      if !Self.isOpen(path + ".lock", as: lock) {
+        let fresh = try Self.takeLock(for: path)
+        heldLock.withLock { held in
+          close(held)
+          held = fresh
+        }
+      }
+      try Self.vacate(path)
+      published = nil
+      return true
+    }
+  }
+
+  private static func inode(at path: String) -> ino_t? {
+    var status: stat = stat()
+    return lstat(path, &status) == 0 ? status.st_ino : nil
+  }
+
   /// Gives up the claim. Call it once, after the listener has closed.
   public func release() {
+    published.withLock { $0 = nil }
     Self.removeIfStale(path)
     var status: stat = stat()
     // A file with contents is not one that a node created.
@@ -79,6 +110,7 @@ public final class APISocket: Sendable {
 
   /// Keeps the lock across the next `execv`, so that no other node can take the path during a restart.
   public func keepAcrossExec() {
+    published.withLock { $0 = nil }
     guard fcntl(lock, F_SETFD, 0) == 0 else { return }
     setenv(Self.inheritedLockVariable, String(lock), 1)
   }

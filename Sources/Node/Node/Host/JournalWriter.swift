@@ -5,11 +5,13 @@ import NIOPosix
 import Platform
 import Replica
 import Storage
+import Synchronization
 import Wire
 
-/// After `init` the journal is touched on `thread` alone.
+/// After `init` the journal is touched only under `lock`: by `thread`, and once a second by `FileKeeper`.
 public final class JournalWriter: @unchecked Sendable {
   private let journal: Journal
+  private let lock: Mutex<Void> = Mutex(())
   private let spare: JournalSpare
   private let thread = NIOThreadPool(numberOfThreads: 1)
   private let task: DiskWaits.Task
@@ -26,21 +28,31 @@ public final class JournalWriter: @unchecked Sendable {
   /// The bytes of the journal once `write` is durable.
   func perform(_ write: JournalWrite, on loop: any EventLoop) -> EventLoopFuture<Int> {
     thread.runIfActive(eventLoop: loop) { [self] in
-      try DiskWatch.during(task) { try makeDurable(write) }
-      spare.noteJournal(bytes: journal.size)
-      return journal.size
+      let size = try DiskWatch.during(task) { try lock.withLock { _ in try makeDurable(write) } }
+      spare.noteJournal(bytes: size)
+      return size
     }
   }
 
-  private func makeDurable(_ write: JournalWrite) throws {
+  var path: String { journal.path }
+  /// Waits for the write that is under way, like `restore`.
+  var presence: FilePresence { lock.withLock { _ in journal.presence } }
+
+  /// See `Journal.restore`.
+  func restore() throws { try lock.withLock { _ in try journal.restore() } }
+
+  private func makeDurable(_ write: JournalWrite) throws -> Int {
     // A key path would be instantiated and interpreted at run time here.
     let records = write.records.map { $0.wireBytes }
     if let replacement = write.replacement {
+      // Its directory may be gone.
+      try journal.restore()
       try spare.replace { try journal.rewrite(keeping: replacement.map(\.wireBytes) + records, in: $0) }
     } else {
       for record in records { journal.append(record) }
       try journal.sync()
     }
+    return journal.size
   }
 
   /// Ends after the write that is under way.

@@ -38,6 +38,7 @@ extension NodeSetup {
   /// What the node is, or an error about what keeps it from starting.
   public func check() throws -> NodeCheck {
     _ = try ThreadLayout.forThisProcess()
+    try DescriptorBudget(configuration).check()
     if let problem = unreadableInput { throw NodeError(problem.text) }
     let identity = try loadIdentity()
     try checkPaths()

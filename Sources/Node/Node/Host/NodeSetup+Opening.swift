@@ -62,14 +62,19 @@ extension NodeSetup {
     let secrets = SecretsFile(home: configuration.node.home, identity: identity, chain: genesis.chain)
     let judge: BackgroundJudge = BackgroundJudge(metrics: metrics, log: log)
     let kept: ShareKeeper = try secrets.loadOrQuarantine(log: log)
+    let secretsKeeper = SecretsWriter(secrets, thread: secretsWriter, loop: group.next())
+    let home = configuration.node.home
+    let health = HealthWatch(
+      files: try FileKeeper(home: home, store: opened.store, journal: journal, shares: secretsKeeper.copy, log: log),
+      forks: ForkWatch(home: home, chain: genesis.chain, store: opened.store, loop: group.next()))
     let host = ReplicaHost(
       replica: makeReplica(opened, identity: identity, life: life, kept: kept, judge: judge.judge, log),
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer,
-      secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
+      secrets: secretsKeeper, states: states, metrics: metrics,
       retention: RetentionPolicy(configuration.ledger), layout: layout, verifiers: verifiers ?? workers,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
-      judge: judge, log: log)
+      judge: judge, health: health, log: log)
     host.cover = opened.cover
     return Works(
       host: host, states: states, journal: journal, group: group, pools: pools,

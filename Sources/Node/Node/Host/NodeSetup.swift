@@ -107,7 +107,8 @@ public struct NodeSetup: Sendable {
     guard index == nil || configuration.node.role == .validator else {
       throw refusal(
         "identity", "key",
-        "\(key.hex) is a validator's key; an observer needs its own; create one with `novation init`")
+        "\(key.hex) is a validator's key, but node.role is \"observer\"; set that to \"validator\", or create a key for "
+          + "the observer with `novation init`")
     }
     return index
   }

@@ -21,8 +21,7 @@ public enum NodeWarnings {
         connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
         isObserver: replica.index == nil, followsObserver: replica.followsObserver || replica.followsLaterPeers),
       unpublishedPort(replica, host),
-      replica.consensus.isAmnesiac
-        ? "votes withheld because the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
+      withheldVotes(replica, host),
       replica.index == nil ? replica.obstacleToVoting.map(declinedSeat) : nil,
       host.isStarted
         ? nil : "not active yet: waiting for the validators to confirm that no other instance is using this key",
@@ -51,6 +50,15 @@ public enum NodeWarnings {
     return warnings.compactMap { $0 }
   }
 
+  /// CONS-10. Once the chain has ended, `ChainEnd` says what to do.
+  private static func withheldVotes(_ replica: Replica, _ host: ReplicaHost) -> String? {
+    guard replica.consensus.isAmnesiac else { return nil }
+    let warning = "votes withheld because the journal was lost"
+    guard ChainEnd(replica, host) == nil else { return warning }
+    let lost = replica.readiness(at: Clock.monotonic).withoutJournal.count
+    return "\(warning): \(returnToVoting(validators: replica.committee.n, withoutJournal: lost))"
+  }
+
   /// CKPT-1
   private static func unsignedState(_ replica: Replica) -> String? {
     guard replica.stateProgress?.needsSignature == true else { return nil }
@@ -76,8 +84,18 @@ public enum NodeWarnings {
     guard !replica.isBehind, let listener = host.listener, !listener.isReached else { return nil }
     let seat = replica.members.first { $0.key == host.identityKey }
     return (seat ?? replica.standby?.validator).flatMap {
-      unpublishedPort(listener.port, of: $0, isSeated: seat != nil)
+      unpublishedPort(listener.port, of: $0, isSeated: seat != nil) ?? loopbackOnly(listener.host, of: $0)
     }
+  }
+
+  /// Such a node still dials the validators, so the mistake shows only when a second one makes it, or an observer joins.
+  static func loopbackOnly(_ host: String, of node: Validator) -> String? {
+    func isLoopback(_ host: String) -> Bool {
+      host.hasPrefix("127.") || host == "::1" || host.lowercased().split(separator: ".").last == "localhost"
+    }
+    guard isLoopback(host), !isLoopback(node.host) else { return nil }
+    return "\(unpublishedPortPrefix): peers dial \(SocketAddressText(host: node.host, port: node.port)), but "
+      + "network.listen has \(host), which only this machine can reach; unless the port is forwarded, listen on 0.0.0.0"
   }
 
   public static func unpublishedPort(_ port: Int, of node: Validator, isSeated: Bool) -> String? {
@@ -107,10 +125,22 @@ public enum NodeWarnings {
 
   /// What becomes of a validator that may have forgotten its votes. Others have to tell it n - f views, so with f = 0 one more
   /// than there are.
-  public static func returnToVoting(validators: Int) -> String {
-    validators < 4
-      ? "with fewer than four validators it cannot safely vote again; continue from a new genesis (see \"Halt and resume\" in docs/recovery.md)"
-      : "it resumes voting once the other validators prove that this is safe"
+  ///
+  /// `withoutJournal`: how many validators are known to be in this state, this one included.
+  public static func returnToVoting(validators: Int, withoutJournal: Int = 1) -> String {
+    let resumption = "see \"Halt and resume\" in docs/recovery.md"
+    guard validators >= 4 else {
+      return "with fewer than four validators it cannot safely vote again; continue from a new genesis (\(resumption))"
+    }
+    let rules = VoteRules(n: validators)
+    let needed = validators - rules.f
+    guard validators - withoutJournal < needed else {
+      return "it resumes voting once \(needed) other validators that have their journals prove that this is safe"
+    }
+    let remedy = validators - withoutJournal < rules.quorum ? resumption : "a quorum must give its seat to a new key"
+    return
+      "it needs the word of \(needed) validators that have their journals, but \(withoutJournal) of \(validators) have "
+      + "lost theirs; \(remedy)"
   }
 
   /// Only test networks may stay on rules that let traders take the house's money.
@@ -158,13 +188,15 @@ public enum NodeWarnings {
     if isObserver {
       guard connected < quorum else { return nil }
       return connected == 0 && !followsObserver
-        ? "no validator is connected: this node receives no new blocks; check the firewall, and \(peersAdvice)"
+        ? "no validator is connected: this node receives no new blocks; \(peersAdvice)"
         : "only \(connected) of \(validators) validators are connected: linearizable reads need \(quorum)"
     }
     guard connected + 1 < quorum else { return nil }
-    return
-      "only \(connected) of \(validators - 1) validators are connected: no quorum, so no block can become final (\(quorum - 1) needed)"
-      + (connected == 0 && !followsObserver ? "; \(peersAdvice)" : "")
+    let shortage = "only \(connected) of \(validators - 1) validators are connected (\(quorum - 1) needed): no quorum"
+    guard connected > 0 || followsObserver else { return "\(shortage), so no block becomes final here; \(peersAdvice)" }
+    // A peer passes on this node's batches and the others' certificates, so a receipt from here is as final as any.
+    return "\(shortage) in direct reach, so linearizable reads fail, and transactions become final only while a "
+      + "connected peer reaches a quorum"
   }
 
   /// RECONF-6

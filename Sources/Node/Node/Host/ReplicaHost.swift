@@ -89,6 +89,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public let underlyings: KnownUnderlyings
   public let probes: ProbeDriver
   public let forecaster: Forecaster
+  public let health: HealthWatch
   public let market: MarketWatch = MarketWatch()
   public var finality: LatencyWindow { submissions.finality }
   public var reliability: ReliabilityWindow { submissions.reliability }
@@ -135,9 +136,10 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
     retention: RetentionPolicy, layout: ThreadLayout, verifiers: NIOThreadPool,
-    probes: ProbeDriver, judge: BackgroundJudge, log: Logger
+    probes: ProbeDriver, judge: BackgroundJudge, health: HealthWatch, log: Logger
   ) {
     self.probes = probes
+    self.health = health
     forecaster = Forecaster(validators: replica.committee.n, loop: loop)
     self.replica = replica
     underlyings = KnownUnderlyings(replica.clearing.terms.underlyings)
@@ -195,6 +197,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     self.network = network
     probes.start(on: self)
     forecaster.start(on: self)
+    health.start(on: self)
     return network.start(reportingTo: self)
   }
 
@@ -224,8 +227,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public func observer(_ key: AgreementPublicKey) -> ValidatorIndex? { network?.observer(key) }
   /// Nil until the start, like `listener`.
   var identityKey: PublicKey? { network?.configuration.identity.publicKey }
-  /// The port of `network.listen`, and whether a peer is connected through it.
-  var listener: (port: Int, isReached: Bool)? { network.map { ($0.configuration.listenPort, $0.hasInboundSession) } }
+  /// The address of `network.listen`, and whether a peer is connected through it.
+  var listener: (host: String, port: Int, isReached: Bool)? {
+    network.map { ($0.configuration.listenHost, $0.configuration.listenPort, $0.hasInboundSession) }
+  }
+  var unreachedPeers: [UnreachedPeer] { network?.unreachedPeers ?? [] }
   public var traffic: [PeerTraffic] { network?.traffic ?? [] }
   public var observerTraffic: PeerTraffic { network?.observerTraffic ?? PeerTraffic() }
   public var streams: Int { hub.count }
@@ -571,6 +577,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer.stop()
     probes.stop()
     forecaster.stop()
+    health.stop()
     judge.prepare([])
     replica.discardSpeculation()
     serveParked()
@@ -858,6 +865,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
         others: replica.committee.n - (replica.index == nil ? 0 : 1),
         isBehind: replica.isBehind, isAmnesiac: replica.consensus.isAmnesiac,
         isInFallback: replica.fallback.active, isWaiting: !isStarted, isHalted: isHalted,
+        hasChainEnded: health.hasChainEnded,
         stall: DiskWatch.stall, oldestWrite: oldest.map { Clock.monotonic - $0 } ?? 0)
     }.get()
   }

@@ -10,7 +10,7 @@ public import Threshold
 
 public struct SecretsFile {
   public static let name = "shares"
-  private static let limit = 64 << 10
+  static let limit = 64 << 10
   private static let magic = Array("novation-shares/1\n".utf8)
 
   public let path: String

@@ -17,6 +17,7 @@ final class SecretsWriter: @unchecked Sendable {
   private static let inputBytesMin: Int = 256
 
   private let file: SecretsFile
+  let copy: SecretsCopy
   private let thread: NIOThreadPool
   private let loop: any EventLoop
   private var postponed: [Effect] = []
@@ -29,6 +30,7 @@ final class SecretsWriter: @unchecked Sendable {
 
   init(_ file: SecretsFile, thread: NIOThreadPool, loop: any EventLoop) {
     self.file = file
+    copy = SecretsCopy(of: file)
     self.thread = thread
     self.loop = loop
   }
@@ -37,10 +39,9 @@ final class SecretsWriter: @unchecked Sendable {
   func save(_ contents: SecretBytes) {
     precondition(!isOverdue, "a second write of the secrets is postponed like any other effect")
     let sealed: [UInt8] = file.seal(contents)
-    let path: String = file.path
     let durable: DispatchSemaphore = DispatchSemaphore(value: 0)
-    let write: EventLoopFuture<Void> = thread.runIfActive(eventLoop: loop) {
-      try SecretsFile.write(sealed, to: path)
+    let write: EventLoopFuture<Void> = thread.runIfActive(eventLoop: loop) { [copy] in
+      try copy.write(sealed)
       durable.signal()
     }
     guard durable.wait(timeout: .now() + .milliseconds(Self.loopWaitMilliseconds)) == .timedOut else { return }

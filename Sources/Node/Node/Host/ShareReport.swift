@@ -1,6 +1,7 @@
 // What operators are told about shares of the group key and about stopping this node (SHARE-6 to SHARE-8).
 
 public import APIModel
+import Clearing
 import Consensus
 import Governance
 import Platform
@@ -13,7 +14,9 @@ public struct ShareReport: Sendable {
   /// An idle network certifies a block at every heartbeat.
   public static let staleAfter: Int64 = 10 * Duration64.second
   public static let missingShare: String =
-    "this validator has no usable share of the group key: it votes but cannot sign certificates, and is asking the others to repair the share"
+    "this validator has no usable share of the group key: it cannot sign certificates"
+  /// How the warning about a group key with too few shares begins.
+  public static let lostKeyPrefix: String = "the group key is lost"
   /// How the warning about cut links begins.
   public static let cutLinksPrefix: String = "some validators cannot reach each other"
   /// A message names at most this many links.
@@ -29,6 +32,10 @@ public struct ShareReport: Sendable {
   private let duties: DutyBoard
   private let certificateAge: Int64?
   private let areCertificatesStale: Bool
+  /// What becomes of a group key with too few shares.
+  private let prospect: String
+  /// A fork also breaks the links between its sides, but they are not to blame.
+  private let isForked: Bool
 
   public init(_ replica: Replica, _ host: ReplicaHost) {
     readiness = replica.readiness(at: Clock.monotonic)
@@ -40,6 +47,16 @@ public struct ShareReport: Sendable {
     repairsAnswered = replica.counters.repairsAnswered
     let age: Int64? = replica.groupKey == nil ? nil : host.sinceLastCertificate
     certificateAge = age
+    isForked = host.health.forkWarning != nil
+    if host.health.hasChainEnded {
+      prospect = "the resumed chain will have a new one"
+    } else if replica.clearing.rules.replacesLostGroupKey {
+      prospect =
+        "keep all validators running, and they replace it after about \(replica.clearing.parameter(.rekeySeconds)) s; "
+        + "clients must then confirm the new key"
+    } else {
+      prospect = "protocol version 1 cannot replace it, so \(ChainEnd.remedy)"
+    }
     // Blocks come without certificates: a stall and a node that is behind have warnings of their own.
     let limit: Int64 = max(Self.staleAfter, 4 * replica.settings.consensus.heartbeat)
     areCertificatesStale = readiness.isInSync && (age ?? 0) - host.sinceLastBlock >= limit
@@ -61,10 +78,20 @@ public struct ShareReport: Sendable {
       certificateAgeSeconds: certificateAge.map { $0 / Duration64.second }, certificatesStale: areCertificatesStale)
   }
 
-  public var missingShareWarning: String? { isShareMissing ? Self.missingShare : nil }
+  private var isKeyLost: Bool { readiness.isInSync && readiness.active?.isBeyondRepair == true }
+
+  public var missingShareWarning: String? {
+    guard isShareMissing else { return nil }
+    return Self.missingShare + (isKeyLost ? "" : ", and is asking the others to repair the share")
+  }
 
   public var noSpareWarning: String? {
     guard hasNoSpare, let active = readiness.active else { return nil }
+    guard !isKeyLost else {
+      let lost = active.states.indices.filter { active.states[$0] == .missing }
+      return "\(Self.lostKeyPrefix): \(active.threshold) holders must sign or repair a share, and too few remain "
+        + "(without a share: \(list(lost))); \(prospect)"
+    }
     guard active.count <= active.threshold else {
       return "no spare share holder: \(active.threshold) must sign, and cut links leave no more that reach each other; "
         + "stop no validator unless `novation validator safe-to-stop` allows it"
@@ -82,10 +109,10 @@ public struct ShareReport: Sendable {
   }
 
   public var cutLinksWarning: String? {
-    guard !cutLinks.isEmpty else { return nil }
+    guard !cutLinks.isEmpty, !isForked else { return nil }
     return
-      "\(Self.cutLinksPrefix), so the network tolerates fewer failures (cut links: \(list(cutLinks))); check their "
-      + "addresses and firewalls"
+      "\(Self.cutLinksPrefix), so the network tolerates fewer failures (cut links: \(list(cutLinks))); "
+      + "`novation status` on them names the cause"
   }
 
   public var warnings: [String] {
@@ -111,9 +138,9 @@ public struct ShareReport: Sendable {
       return "with fewer than four validators every one is needed for each block"
     case .tooFewVoters(let needed, let lacking):
       return "only \(others - lacking.count) other validators vote, and the quorum is \(needed) "
-        + "(down, behind or withholding votes: \(list(lacking)))"
+        + "(down, behind, withholding votes or without their files: \(list(lacking)))"
     case .firstKeyPending: return "the first group key is still being generated"
-    case .committeeChanging: return "the committee is changing; wait until the reconfiguration is complete"
+    case .committeeChanging: return "the committee is changing, and may need this validator to complete that"
     case .tooFewHolders(let needed, let lacking, let ofNextEpoch):
       return "only \(others - lacking.count) other validators vote and hold a share"
         + (ofNextEpoch ? " for the next epoch" : "") + ", and \(needed) must sign (missing: \(list(lacking)))"

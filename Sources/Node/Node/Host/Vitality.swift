@@ -19,6 +19,7 @@ public struct Vitality: Sendable {
   /// It has not been given the place of its key yet (DUP-3).
   var isWaiting: Bool
   var isHalted: Bool
+  var hasChainEnded: Bool = false
   var stall: DiskStall?
   /// How long the oldest unfinished write has taken.
   var oldestWrite: Int64
@@ -32,6 +33,8 @@ public struct Vitality: Sendable {
     var line = "height \(height), view \(view), \(peers) of \(others) peers"
     if let stall {
       line += ", \(stall.text)"
+    } else if hasChainEnded {
+      line += ", \(ChainEnd.prefix)"
     } else if isWaiting {
       line += ", waiting for the duplicate-instance check"
     } else if isBehind {

@@ -17,6 +17,15 @@ public struct PriceNeed: Hashable, Comparable, Sendable {
 
   init(of feed: FeedKey) { self.init(feed.underlying, isSurface: feed.expiry != 0) }
 
+  /// For example, "prices for BTC and ETH". Whoever lacks an index is not also blamed for that underlying's options.
+  static func subject(of needs: [PriceNeed], symbols: [String]) -> String {
+    let indices = needs.filter { !$0.isSurface }.map(\.underlying)
+    let surfaces = needs.filter { $0.isSurface && !indices.contains($0.underlying) }.map(\.underlying)
+    let parts = [("prices", indices), ("option prices", surfaces)].filter { !$0.1.isEmpty }
+    return parts.map { kind, underlyings in "\(kind) for \(MarketReport.list(underlyings.map { symbols[Int($0)] }))" }
+      .joined(separator: ", and ")
+  }
+
   /// Indices come first.
   public static func < (first: PriceNeed, second: PriceNeed) -> Bool {
     (first.isSurface ? 1 : 0, first.underlying) < (second.isSurface ? 1 : 0, second.underlying)

@@ -105,7 +105,7 @@ public struct SafetyCheck: Sendable {
     guard seats.count - out.count < quorum else { return [] }
     let reason =
       "only \(seats.count - out.count) of the new set's \(seats.count) validators would vote, and blocks and proofs need "
-      + "\(quorum) (down, behind or withholding votes: \(Self.names(out)))"
+      + "\(quorum) (down, behind, withholding votes or without their files: \(Self.names(out)))"
     return [SafetyConcern(.blocks, reason)]
   }
 
@@ -160,14 +160,7 @@ public struct SafetyCheck: Sendable {
     return [SafetyConcern(.prices, reason)]
   }
 
-  /// For example, "prices for BTC and ETH". Whoever lacks an index is not also blamed for that underlying's options.
-  private func subject(of needs: [PriceNeed]) -> String {
-    let indices = needs.filter { !$0.isSurface }.map(\.underlying)
-    let surfaces = needs.filter { $0.isSurface && !indices.contains($0.underlying) }.map(\.underlying)
-    let parts = [("prices", indices), ("option prices", surfaces)].filter { !$0.1.isEmpty }
-    return parts.map { kind, underlyings in "\(kind) for \(MarketReport.list(underlyings.map { symbols[Int($0)] }))" }
-      .joined(separator: ", and ")
-  }
+  private func subject(of needs: [PriceNeed]) -> String { PriceNeed.subject(of: needs, symbols: symbols) }
 
   // MARK: Gateways
   //

@@ -23,7 +23,7 @@ extension VotingObstacle {
     case .foreignJournal: "Give that node a new home and key with `novation init`."
     case .wrongClock: "Synchronise the clock of that host."
     case .outdated: "Install a newer novation on that host, and restart the node."
-    case .tooFewLinks: "Let the firewall of every validator admit that node."
+    case .tooFewLinks: "Run `novation status` on that node, which says why it cannot reach them."
     }
   }
 }

@@ -54,7 +54,7 @@ struct APIError: Error {
     .serviceUnavailable, "noQuorum",
     "no quorum of validators answered, so this node cannot guarantee an up-to-date read",
     hint:
-      "Read with consistency=local to accept a possibly stale state, or retry when `novation status` shows enough peers."
+      "Read with consistency=local to accept a possibly stale state, and see `novation status` for the cause."
   )
   static let busy = APIError(
     .tooManyRequests, "slowDown", "this node has reached its limit of pending work",
@@ -62,6 +62,19 @@ struct APIError: Error {
 }
 
 extension APIError {
+  /// The codes whose hints otherwise suggest trying again.
+  private static let passingCodes: Set<String> = ["noQuorum", "noLane", "unknown", "tooOld", "notReady", "slowDown"]
+
+  /// END-1: once the chain has ended, no error suggests waiting. The code stays, since clients decide by it what became of
+  /// a transaction.
+  func explained(by health: HealthWatch) -> APIError {
+    guard health.hasChainEnded, Self.passingCodes.contains(code) else { return self }
+    var error = self
+    error.message = "\(ChainEnd.prefix), because too many validators have lost their journals; \(ChainEnd.remedy)"
+    error.hint = "Reads with consistency=local still show the last state."
+    return error
+  }
+
   init(_ failure: ReadFailure) {
     switch failure {
     case .noQuorum: self = .noQuorum
@@ -145,6 +158,7 @@ struct FrontMiddleware: RouterMiddleware {
   /// Nil where another middleware has the limits.
   let gate: RequestGate?
   let metrics: NodeMetrics
+  let health: HealthWatch
   let log: Logger
 
   func handle(
@@ -170,7 +184,7 @@ struct FrontMiddleware: RouterMiddleware {
     } catch let error as HTTPError {
       return APIResponse.error(translate(error, request))
     } catch {
-      return APIResponse.error(APIError(error, path: request.uri.path, log: log))
+      return APIResponse.error(APIError(error, path: request.uri.path, log: log).explained(by: health))
     }
   }
 

@@ -9,9 +9,6 @@ import Node
 import Platform
 
 extension APIServer {
-  /// For ledger, journal, validators and handshakes, and what a command beside them may open.
-  private static let descriptorsKept = 512
-
   /// A stream is an answer under way: its client need not say anything, but must take what it is told.
   func connectionRules(direct: DirectService?, prepare: @escaping @Sendable (any Channel) throws -> Void = { _ in })
     -> HTTPServerBuilder
@@ -40,7 +37,7 @@ extension APIServer {
   /// process have few descriptors.
   static func connectionCount(share: Int, _ configuration: NodeConfiguration) -> Int {
     var count = Int(configuration.limits.connections) / share
-    if let spare = spareDescriptors(configuration) {
+    if let spare = DescriptorBudget(configuration).spare {
       // Of what is left the socket gets four parts, and each listener one.
       let left = spare - broadcastSeats(configuration)
       count = min(count, left / (configuration.trading.listen.isEmpty ? 5 : 6) * 4 / share)
@@ -50,10 +47,6 @@ extension APIServer {
 
   /// Streams that `StreamBroadcaster` may write at once. Each has a second descriptor.
   static func broadcastSeats(_ configuration: NodeConfiguration) -> Int {
-    min(Int(configuration.limits.streams), max(0, spareDescriptors(configuration) ?? .max) / 8)
-  }
-
-  private static func spareDescriptors(_ configuration: NodeConfiguration) -> Int? {
-    Hardening.descriptors.map { $0 - descriptorsKept - Int(configuration.network.maxPeers) }
+    min(Int(configuration.limits.streams), max(0, DescriptorBudget(configuration).spare ?? .max) / 8)
   }
 }

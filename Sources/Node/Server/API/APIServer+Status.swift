@@ -40,6 +40,7 @@ extension APIServer {
       let sizes = replica.clearing.sizes
       let statistics = replica.consensus.statistics
       let behind = replica.isBehind || !host.isStarted
+      let troubles = TroubleReport(replica, host)
       let shares: ShareReport = ShareReport(replica, host)
       let sealing: SealingReport = SealingReport(replica, host)
       let fallback: FallbackReport = FallbackReport(replica, host)
@@ -50,12 +51,13 @@ extension APIServer {
       let allowances = AllowanceWarnings.sentences(
         behind ? [] : replica.clearing.gapExposures(), underlyings: replica.clearing.terms.underlyings)
       let warnings: [String] = [
-        NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
+        troubles.warnings, NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
         files.warnings, host.stuckHolds(first: files.firstHeight), behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
         behind ? [] : ConcentrationReport(of: replica.clearing).warnings(in: replica.clearing),
         host.changeLog.warnings(at: host.clock.wall), listeners,
       ].flatMap { $0 }
+      let priceWarnings = (isPublic ? [] : troubles.prices) + prices.warnings
       let survey = isPublic ? nil : SeatSurvey(replica, host)
       var status = StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
@@ -92,7 +94,8 @@ extension APIServer {
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
         underlyings: prices.underlyings, marketWarnings: market.warnings,
         allowanceWarnings: allowances.isEmpty ? nil : allowances,
-        priceWarnings: prices.warnings.isEmpty ? nil : prices.warnings, warnings: warnings, consistency: "local")
+        priceWarnings: priceWarnings.isEmpty ? nil : priceWarnings, warnings: warnings, consistency: "local")
+      status.halt = troubles.halt
       status.healing = survey?.healing
       if !behind, replica.lacksBackstop() { status.backstopWarning = Self.backstopWarning }
       return status

@@ -64,8 +64,9 @@ extension APIServer {
       // Nobody hears what becomes of it, so it is not taken where nothing can.
       if wait == .accepted, try await !isInQuorum() {
         throw APIError(
-          .serviceUnavailable, "noQuorum", "too few validators are connected to finalise transactions",
-          hint: "Send it again when `novation status` shows enough peers: the same bytes execute at most once.")
+          .serviceUnavailable, "noQuorum",
+          "too few validators are connected to expect that the transaction becomes final",
+          hint: "Use another node, or see `novation status` for the cause: the same bytes execute at most once.")
       }
     } catch {
       if input.signatureValid { await host.flushLedger() }

@@ -141,6 +141,7 @@ struct APIServer: Sendable {
   private func obstacleToReadiness() async throws -> String? {
     if let stall = DiskWatch.stall { return stall.warning }
     return try await host.readSpeculative { [host] replica in
+      if let trouble = host.health.forkWarning ?? host.health.lostFiles.first { return trouble }
       if replica.isBehind { return "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }
       let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)

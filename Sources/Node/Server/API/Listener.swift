@@ -45,7 +45,7 @@ final class Listener: Sendable {
   func router(gate: RequestGate?, trading: TradingMiddleware? = nil) -> Router<BasicRequestContext> {
     precondition((kind == .trading) == (trading != nil), "the trading listener needs its allow-list")
     let router = Router(options: .autoGenerateHeadEndpoints)
-    router.middlewares.add(FrontMiddleware(gate: gate, metrics: api.metrics, log: api.log))
+    router.middlewares.add(FrontMiddleware(gate: gate, metrics: api.metrics, health: api.host.health, log: api.log))
     if let trading { router.middlewares.add(trading) }
     let isTestNetwork = api.info.genesis.market.network == "test"
     let hasAccountPage = api.info.configuration.api.accountPage == .on

@@ -47,6 +47,7 @@ struct NodeFigures: Sendable {
   private let journalBytes: Int
   private let stuckHolds: Int
   private let shares: ShareReport
+  private let troubles: TroubleReport
   private let seats: ConcentrationReport
   /// Nil except on a validator, since only that sees the standbys' nodes.
   private let readyStandbys: Int?
@@ -93,6 +94,7 @@ struct NodeFigures: Sendable {
     journalBytes = host.journalBytes
     stuckHolds = host.stuckHolds(first: firstHeight).count
     shares = ShareReport(replica, host)
+    troubles = TroubleReport(replica, host)
     seats = ConcentrationReport(of: replica.clearing)
     readyStandbys = isValidator ? SeatSurvey(replica, host).healing?.readyStandbys : nil
     sealing = SealingReport(replica, host)
@@ -105,6 +107,7 @@ struct NodeFigures: Sendable {
     renderConsensus(&text)
     fallback.render(into: &text)
     shares.render(into: &text)
+    troubles.render(into: &text)
     seats.render(into: &text)
     text.add(
       .gauge(

@@ -120,7 +120,7 @@ final class DirectService: @unchecked Sendable {
       do {
         promise.succeed(try await route(api))
       } catch {
-        promise.succeed(JSONReply(APIError(error, path: path, log: api.log)))
+        promise.succeed(JSONReply(APIError(error, path: path, log: api.log).explained(by: api.host.health)))
       }
     }
     promise.futureResult.assumeIsolated().whenSuccess { [self] reply in respond(to: exchange, reply) }
@@ -128,7 +128,9 @@ final class DirectService: @unchecked Sendable {
 
   // MARK: Responses
 
-  private func respond(to exchange: DirectExchange, _ error: APIError) { respond(to: exchange, JSONReply(error)) }
+  private func respond(to exchange: DirectExchange, _ error: APIError) {
+    respond(to: exchange, JSONReply(error.explained(by: api.host.health)))
+  }
 
   private func respond(to exchange: DirectExchange, _ reply: JSONReply) {
     send(reply.json.withUnsafeBytes { framer.frame(reply.status, json: $0) }, reply.status, to: exchange)

@@ -51,10 +51,14 @@ struct Heartbeat: Service {
       var sealingLog: SealingLog = SealingLog()
       var fallbackLog: FallbackLog = FallbackLog()
       var marketLog = MarketLog()
+      var troubleLog = TroubleLog(log: log)
       var portLines = LogLimit(interval: 10 * Duration64.minute)
       var trimmer: HeapTrimmer = HeapTrimmer()
       while !Task.isCancelled {
         if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
+        if let report = try? await host.readSpeculative({ [host] in TroubleReport($0, host) }) {
+          troubleLog.note(report, at: Clock.monotonic)
+        }
         if let report = try? await host.readSpeculative({ [host] in ShareReport($0, host) }) {
           shareLog.note(report, in: log)
         }

@@ -74,6 +74,7 @@ public struct NodeProcess: Sendable {
     let notifier = SystemdNotifier()
     let diskAlarm: DiskWatch.Observation = DiskAlarm.start(log: log, notifier: notifier)
     defer { diskAlarm.end() }
+    try DescriptorBudget(configuration).check()
     let metrics = NodeMetrics()
     let layout: ThreadLayout = try ThreadLayout.forThisProcess()
     // Only the unit starts a node that it hands the key to: else its files would belong to somebody else.
@@ -155,11 +156,11 @@ public struct NodeProcess: Sendable {
         reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
     } catch {
       await history.stop()
-      await stop(works, network, loops)
+      await stop(works, network, loops, notifier)
       throw socket.failure ?? error
     }
     await history.stop()
-    await stop(works, network, loops)
+    await stop(works, network, loops, notifier)
     log.info("node stopped")
     if let reason = halted.reason { throw Halt(reason: reason, isDuplicate: network.isDuplicate) }
     if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
@@ -186,7 +187,9 @@ public struct NodeProcess: Sendable {
     let serving = ServingSignal(
       servers: 1 + [configuration.api.listen, configuration.trading.listen].count { !$0.isEmpty })
     let servers = [
-      api.service(on: socket, loop: loops.socket, worker: loops.router.next(), serving: serving),
+      SocketKeeper(
+        socket: socket,
+        server: api.service(on: socket, loop: loops.socket, worker: loops.router.next(), serving: serving), log: log),
       api.listener(group: loops.router, serving: serving),
       loops.trading.flatMap { TradingListener(api)?.service(on: $0.next(), serving: serving) },
     ]
@@ -215,7 +218,9 @@ public struct NodeProcess: Sendable {
     }
   }
 
-  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ loops: NodeLoops) async {
+  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ loops: NodeLoops, _ notifier: SystemdNotifier)
+    async
+  {
     await works.host.scrubber.stop()
     await works.host.flushLedger()
     await works.host.flushJournal()
@@ -229,6 +234,7 @@ public struct NodeProcess: Sendable {
     // Each ends after the write that is under way.
     await works.journal.stop()
     for pool in works.pools { try? await pool.shutdownGracefully() }
+    await works.host.health.finish { notifier.send("EXTEND_TIMEOUT_USEC=60000000", isRepeated: true) }
     try? await works.group.shutdownGracefully()
     await loops.stopAfterReplica()
   }

@@ -17,7 +17,10 @@ struct ShareLog {
       (last?.cutLinksWarning, report.cutLinksWarning, "no link between other validators is reported as cut any more"),
     ]
     for (before, now, cleared) in conditions {
-      if before == nil, let now { log.warning("\(now)") }
+      // A lost key begins as a missing spare holder.
+      let isWorse =
+        now?.hasPrefix(ShareReport.lostKeyPrefix) == true && before?.hasPrefix(ShareReport.lostKeyPrefix) != true
+      if before == nil || isWorse, let now { log.warning("\(now)") }
       if before != nil, now == nil, report.readiness.isInSync { log.notice("\(cleared)") }
     }
     if report.sharesRepaired > last?.sharesRepaired ?? 0 {

@@ -48,7 +48,7 @@ struct TradingListener: Sendable {
 
   private func router() -> Router<BasicRequestContext> {
     Listener(.trading, api: api) { try await screen($0, size: $1) }
-      .router(gate: nil, trading: TradingMiddleware(clients: clients, log: api.log))
+      .router(gate: nil, trading: TradingMiddleware(clients: clients, health: api.host.health, log: api.log))
   }
 
   /// Refuses what must not enter the network from here. `size` is the transaction's length in bytes.

@@ -25,9 +25,14 @@ final class TradingMiddleware: RouterMiddleware {
   private static let forwardedFor: HTTPField.Name? = HTTPField.Name("X-Forwarded-For")
 
   private let clients: RemoteClients
+  private let health: HealthWatch
   private let log: Logger
 
-  init(clients: RemoteClients, log: Logger) { (self.clients, self.log) = (clients, log) }
+  init(clients: RemoteClients, health: HealthWatch, log: Logger) {
+    self.clients = clients
+    self.health = health
+    self.log = log
+  }
 
   func handle(_ request: Request, context: Context, next: Next) async throws -> Response {
     let peer: IPAddress = HTTPConnection.current?.peer ?? .unspecified
@@ -42,7 +47,7 @@ final class TradingMiddleware: RouterMiddleware {
     } catch let error as HTTPError {
       throw error
     } catch {
-      return Self.response(APIError(error, path: request.uri.path, log: log), retryAfter: 0)
+      return Self.response(APIError(error, path: request.uri.path, log: log).explained(by: health), retryAfter: 0)
     }
   }
 

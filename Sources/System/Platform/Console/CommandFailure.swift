@@ -12,6 +12,8 @@ public struct CommandFailure: Error, Equatable, CustomStringConvertible {
     case unknown = 4
     /// A market order has executed, but has not filled completely. Its rest is cancelled.
     case unfilled = 5
+    /// No block becomes final. Only a command with `--fail-if-halted` ends so.
+    case halted = 6
   }
 
   public var code: Code
