@@ -11,7 +11,18 @@ extension Diagnosis {
   private static let checksOfWarnings: [(check: String, prefix: String)] = [
     ("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix), ("links", ShareReport.cutLinksPrefix),
     ("listeners", WaitingListeners.warningPrefix), ("address", NodeWarnings.unpublishedPortPrefix),
+    ("peers", PeerAdvice.prefix), ("descriptors", TroubleReport.descriptorsPrefix),
   ]
+
+  /// The same for those that make a node unhealthy. Their remedy replaces the advice of the checks in `overruled`.
+  private static let failuresOfWarnings: [(check: String, prefix: String, overruled: Set<String>)] = [
+    ("history", ForkWatch.prefix, []),
+    ("chain", ChainEnd.prefix, ["journal", "share", "signing", "holders", "market"]),
+    ("files", FileKeeper.prefix, ["ledger", "journal", "share"]),
+  ]
+
+  /// Whether a running node has answered.
+  public var isOfRunningNode: Bool { findings.contains { $0.check == "market" } }
 
   /// Adds what only a running node knows.
   public mutating func askRunningNode(configurationPath: String) async {
@@ -36,6 +47,26 @@ extension Diagnosis {
     }
     marketWarnings = status.marketWarnings
     findings.append(market(status.underlyings))
+    for warning in status.priceWarnings ?? [] where warning.hasPrefix(TroubleReport.ownPricesPrefix) {
+      findings.append(Finding(check: "prices", state: .warning, detail: warning))
+    }
+    addFailures(of: status)
+  }
+
+  private mutating func addFailures(of status: StatusDocument) {
+    halt = status.halt
+    if let halt, !halt.permanent {
+      findings.append(
+        Finding(
+          check: "chain", state: .warning, detail: "no block for \(halt.seconds) s",
+          advice: "`novation status` names the cause."))
+    }
+    for (check, prefix, overruled) in Self.failuresOfWarnings {
+      for warning in status.warnings where warning.hasPrefix(prefix) {
+        for place in findings.indices where overruled.contains(findings[place].check) { findings[place].advice = nil }
+        findings.append(Finding(check: check, state: .bad, detail: warning))
+      }
+    }
   }
 
   private func market(_ underlyings: [UnderlyingStatus]) -> Finding {

@@ -1,6 +1,6 @@
 // Finds what would keep a node from starting or from voting, and says what to do about each. The node may run meanwhile.
 
-import APIModel
+public import APIModel
 import Execution
 import Glibc
 import Ledger
@@ -29,17 +29,20 @@ public struct Diagnosis: Sendable, Codable {
   public var findings: [Finding] = []
   /// Why underlyings cannot be traded, as a running node says. They leave the node itself healthy.
   public var marketWarnings: [String] = []
+  /// Set if the node runs, and has seen no block for some time.
+  public var halt: StatusDocument.Halt?
   /// Nothing keeps the node from starting and voting.
   public var healthy: Bool { !findings.contains { $0.state == .bad } }
 
   /// `healthy` is written for readers, and not read back.
-  private enum WrittenKeys: String, CodingKey { case home, findings, marketWarnings, healthy }
+  private enum WrittenKeys: String, CodingKey { case home, findings, marketWarnings, halt, healthy }
 
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: WrittenKeys.self)
     try container.encode(home, forKey: .home)
     try container.encode(findings, forKey: .findings)
     try container.encode(marketWarnings, forKey: .marketWarnings)
+    try container.encodeIfPresent(halt, forKey: .halt)
     try container.encode(healthy, forKey: .healthy)
   }
 }
@@ -167,7 +170,8 @@ public struct Doctor {
       _ = try SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain).load()
     } catch {
       add(
-        "share", .warning, "\(error)", "`novation start` moves the file aside, and the other holders repair the share.")
+        "share", .warning, "\(error)",
+        "`novation start` moves the file aside, and the other holders repair the share if enough of them have theirs.")
     }
   }
 
@@ -381,7 +385,8 @@ public struct Doctor {
 
   private var hope: String {
     let count = node.knownValidators().members.count
-    return "When the node starts: \(NodeWarnings.returnToVoting(validators: count))."
+    let doubt = count < 4 ? "" : " If too few have, `novation status` says so, and the network has to be resumed."
+    return "When the node starts: \(NodeWarnings.returnToVoting(validators: count)).\(doubt)"
   }
 
   private mutating func examineClock(_ head: LedgerHead?) {

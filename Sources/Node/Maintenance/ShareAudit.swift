@@ -42,8 +42,10 @@ enum ShareAudit {
     }
     return Finding(
       check: "share", state: .warning, detail: detail,
-      advice: "Run the node: \(keys.threshold) other holders repair the share within seconds once it is in sync. "
-        + "Stop no other validator before `novation validator safe-to-stop` allows it.")
+      advice:
+        "Run the node. If \(keys.threshold) other validators still hold their shares, they repair this one within "
+        + "seconds; otherwise `novation status` says what to do. Stop no other validator before `novation validator safe-to-stop` allows it."
+    )
   }
 
   /// A warning if the newest blocks of the ledger have no group certificate.
@@ -62,6 +64,9 @@ enum ShareAudit {
   static func holders(in status: StatusDocument) -> Finding? {
     guard let shares = status.shares, let holders = shares.holders, let threshold = shares.threshold else { return nil }
     let detail: String = "\(holders) validators hold a share, \(threshold) must sign"
+    if let lost = status.warnings.first(where: { $0.hasPrefix(ShareReport.lostKeyPrefix) }) {
+      return Finding(check: "holders", state: .warning, detail: lost)
+    }
     guard shares.noSpare else { return Finding(check: "holders", state: .fine, detail: detail) }
     return Finding(
       check: "holders", state: .warning, detail: "no spare share holder: " + detail,

@@ -42,7 +42,22 @@ package struct QueryArguments<Proof: ProofChoice>: ParsableArguments {
     try await socket.api.answer(type, at: proven(path), timeout: timeout.timeout.duration)
   }
 
-  /// The same, waiting for the node's history index if necessary.
+  /// For what an operator needs during a halt. Unless a consistency was asked for, the node's own state stands in for an answer
+  /// that no quorum gives.
+  package func readEvenIfHalted<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws
+    -> NodeAnswer<Document>
+  {
+    do {
+      return try await read(type, at: path)
+    } catch let failure as CommandFailure where failure.code == .failed && consistency == nil {
+      let local = try await socket.api.answer(
+        type, at: state(path, standard: .local), timeout: timeout.timeout.duration)
+      Terminal.warn("this is the node's own state, which may be stale: \(failure.message)")
+      return local
+    }
+  }
+
+  /// As `read`, waiting for the node's history index if necessary.
   package func readHistory<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws
     -> NodeAnswer<Document>
   {

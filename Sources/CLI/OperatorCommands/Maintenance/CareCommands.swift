@@ -13,11 +13,13 @@ struct DoctorCommand: AsyncParsableCommand {
       Checks the configuration, genesis, key file, disk, every ledger checksum and root, the latest certificate, \
       the account history, the key shares, the journal, the node's other files and the clock. It changes nothing. \
       On a running node it warns first of any underlying that cannot be traded. Fails if \
-      the node could not start or vote, if the ledger or the account history is corrupt, or if the disk does not answer.
+      the node could not start or vote, if the ledger or the account history is corrupt, if the disk does not answer, \
+      or if a running node has lost its files, has seen a fork or knows that the chain cannot go on.
       """)
 
   @OptionGroup var node: ConfigOption
   @OptionGroup var json: JSONFlag
+  @OptionGroup var halt: HaltFlag
   @Flag(help: ArgumentHelp("Run as the child process that reads the files.", visibility: .private)) var worker = false
 
   func run() async throws {
@@ -28,7 +30,11 @@ struct DoctorCommand: AsyncParsableCommand {
     } else {
       Terminal.output.show(Self.render(diagnosis, style: Terminal.output.style))
     }
+    try halt.check(diagnosis.halt)
     if !diagnosis.healthy { throw ExitCode(CommandFailure.Code.failed.rawValue) }
+    if halt.failIfHalted, !diagnosis.isOfRunningNode {
+      throw CommandFailure(.unreachable, "only a running node can tell whether the network has halted")
+    }
   }
 
   private func examine() async throws -> Diagnosis {

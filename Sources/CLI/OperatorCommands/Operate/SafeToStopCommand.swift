@@ -34,7 +34,8 @@ extension ValidatorCommand {
         let reasons = [reason] + verdict.obstacles.reasons.dropFirst()
         throw CommandFailure(
           .failed, "not safe to stop: \(reasons.joined(separator: "; and "))",
-          hint: wait == nil ? "retry with --wait 60" : "see `novation validator status`")
+          hint: wait == nil
+            ? "if a validator is only restarting, retry with --wait 60" : "see `novation validator status`")
       }
       if !json.json { Terminal.output.line("safe to stop: \(reason)") }
     }

@@ -31,7 +31,8 @@ struct ValidatorCommand: AsyncParsableCommand {
     )
     @OptionGroup var query: QueryOptions
     func run() async throws {
-      try await query.show(ValidatorsDocument.self, at: RequestPath("validators"), ValidatorView.list)
+      query.print(
+        try await query.readEvenIfHalted(ValidatorsDocument.self, at: RequestPath("validators")), ValidatorView.list)
     }
   }
 
@@ -62,7 +63,7 @@ struct ValidatorCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      let answer = try await query.read(ValidatorsDocument.self, at: RequestPath("validators"))
+      let answer = try await query.readEvenIfHalted(ValidatorsDocument.self, at: RequestPath("validators"))
       if let wait { return try await follow(wait, since: answer.document.height) }
       guard let validator else { return query.print(answer, ValidatorView.status) }
       var narrowed = answer.document

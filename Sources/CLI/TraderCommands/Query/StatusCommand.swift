@@ -14,12 +14,17 @@ struct StatusCommand: AsyncParsableCommand {
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
+  @OptionGroup var halt: HaltFlag
 
   func run() async throws {
     let path = RequestPath("status")
     let status = try await socket.api.answer(StatusDocument.self, at: path, timeout: timeout.timeout.duration)
-    if json.json { return Terminal.output.line(JSONText.render(status)) }
-    Terminal.output.show(StatusView.render(status.document, style: Terminal.output.style))
+    if json.json {
+      Terminal.output.line(JSONText.render(status))
+    } else {
+      Terminal.output.show(StatusView.render(status.document, style: Terminal.output.style))
+    }
+    try halt.check(status.document.halt)
   }
 }
 
@@ -107,6 +112,7 @@ enum StatusView {
   }
 
   private static func state(_ status: StatusDocument) -> TextTable.Cell {
+    if status.halt?.permanent == true { return TextTable.Cell("halted for good", .red) }
     guard status.syncing else { return TextTable.Cell("in sync", .green) }
     var text = "catching up"
     if let height = status.sync?.stateHeight, let percent = status.sync?.statePercent {

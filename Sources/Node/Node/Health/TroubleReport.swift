@@ -12,6 +12,8 @@ import Transport
 public struct TroubleReport: Sendable {
   /// How the warning about descriptors begins.
   public static let descriptorsPrefix: String = "this process has no file descriptor left"
+  /// How the warnings about this validator's own prices begin.
+  public static let ownPricesPrefix: String = OwnPriceWatch.ownPrefix
 
   public let fork: String?
   public let chainEnd: String?

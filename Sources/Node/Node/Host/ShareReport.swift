@@ -36,6 +36,7 @@ public struct ShareReport: Sendable {
   private let prospect: String
   /// A fork also breaks the links between its sides, but they are not to blame.
   private let isForked: Bool
+  private let hasChainEnded: Bool
 
   public init(_ replica: Replica, _ host: ReplicaHost) {
     readiness = replica.readiness(at: Clock.monotonic)
@@ -48,9 +49,8 @@ public struct ShareReport: Sendable {
     let age: Int64? = replica.groupKey == nil ? nil : host.sinceLastCertificate
     certificateAge = age
     isForked = host.health.forkWarning != nil
-    if host.health.hasChainEnded {
-      prospect = "the resumed chain will have a new one"
-    } else if replica.clearing.rules.replacesLostGroupKey {
+    hasChainEnded = host.health.hasChainEnded
+    if replica.clearing.rules.replacesLostGroupKey {
       prospect =
         "keep all validators running, and they replace it after about \(replica.clearing.parameter(.rekeySeconds)) s; "
         + "clients must then confirm the new key"
@@ -82,11 +82,11 @@ public struct ShareReport: Sendable {
 
   public var missingShareWarning: String? {
     guard isShareMissing else { return nil }
-    return Self.missingShare + (isKeyLost ? "" : ", and is asking the others to repair the share")
+    return Self.missingShare + (isKeyLost || hasChainEnded ? "" : ", and is asking the others to repair the share")
   }
 
   public var noSpareWarning: String? {
-    guard hasNoSpare, let active = readiness.active else { return nil }
+    guard hasNoSpare, !hasChainEnded, let active = readiness.active else { return nil }
     guard !isKeyLost else {
       let lost = active.states.indices.filter { active.states[$0] == .missing }
       return "\(Self.lostKeyPrefix): \(active.threshold) holders must sign or repair a share, and too few remain "
@@ -121,6 +121,7 @@ public struct ShareReport: Sendable {
 
   /// SHARE-7, SERVICE-2: the part of `SafetyCheck` that is about this validator's votes, its share and its services.
   var obstacleToStopping: SafetyConcern? {
+    if hasChainEnded { return SafetyConcern(.blocks, "\(ChainEnd.prefix) in any case; \(ChainEnd.remedy)") }
     guard let obstacle = readiness.obstacleToStopping else {
       return duties.obstacleToStopping(readiness, names: names).map { SafetyConcern(.services, $0) }
     }
