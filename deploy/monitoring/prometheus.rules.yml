@@ -87,6 +87,40 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} dropped invalid election messages from another validator"
+      - alert: NovationForked
+        expr: novation_forked == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has seen two final histories"
+          description: "Stop all payouts. `novation status` names the file with both certificates."
+      - alert: NovationChainEnded
+        expr: novation_chain_ended == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} knows that no block can follow"
+          description: "Too many validators have lost their journals. Resume the network as docs/recovery.md describes."
+      - alert: NovationFilesLost
+        expr: novation_files_lost > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} would not find its ledger, journal or shares after a restart"
+          description: "Do not kill the node. `novation status` says what to do."
+      - alert: NovationOwnPricesFaulty
+        expr: novation_own_prices_faulty == 1
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} publishes no prices, or wrong ones"
+          description: "Check its feeder before the validator loses its seat."
+      - alert: NovationNoSparePublisher
+        expr: novation_price_no_spare == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} sees no spare price publisher"
+          description: "One more failed feeder stops the market. `novation status` names the validators without prices."
       - alert: NovationVotesWithheld
         expr: novation_amnesiac == 1
         for: 2m

@@ -292,6 +292,81 @@ tests:
               summary: "a dropped invalid election messages from another validator"
       - { eval_time: 20m, alertname: NovationInvalidElectionMessages, exp_alerts: [] }
 
+  - name: a fork is seen
+    interval: 1m
+    input_series:
+      - { series: 'novation_forked{job="novation",instance="a"}', values: '0 0 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationForked, exp_alerts: [] }
+      - { eval_time: 3m, alertname: NovationForked, exp_alerts: [] }
+      - eval_time: 4m
+        alertname: NovationForked
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has seen two final histories"
+              description: "Stop all payouts. `novation status` names the file with both certificates."
+
+  - name: the chain ends
+    interval: 1m
+    input_series:
+      - { series: 'novation_chain_ended{job="novation",instance="a"}', values: '0 0 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationChainEnded, exp_alerts: [] }
+      - { eval_time: 4m, alertname: NovationChainEnded, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationChainEnded
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a knows that no block can follow"
+              description: "Too many validators have lost their journals. Resume the network as docs/recovery.md describes."
+
+  - name: files are written back, then stay lost
+    interval: 1m
+    input_series:
+      - { series: 'novation_files_lost{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationFilesLost, exp_alerts: [] }
+      - { eval_time: 4m, alertname: NovationFilesLost, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationFilesLost
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "a would not find its ledger, journal or shares after a restart"
+              description: "Do not kill the node. `novation status` says what to do."
+
+  - name: a validator's prices fail briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'novation_own_prices_faulty{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationOwnPricesFaulty, exp_alerts: [] }
+      - { eval_time: 4m, alertname: NovationOwnPricesFaulty, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationOwnPricesFaulty
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a publishes no prices, or wrong ones"
+              description: "Check its feeder before the validator loses its seat."
+
+  - name: the spare publisher is away briefly, then for long
+    interval: 1m
+    input_series:
+      - { series: 'novation_price_no_spare{job="novation",instance="a"}', values: '0 1 0 0 1x10' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationNoSparePublisher, exp_alerts: [] }
+      - { eval_time: 8m, alertname: NovationNoSparePublisher, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationNoSparePublisher
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees no spare price publisher"
+              description: "One more failed feeder stops the market. `novation status` names the validators without prices."
+
   - name: votes are withheld briefly, then for long
     interval: 1m
     input_series:

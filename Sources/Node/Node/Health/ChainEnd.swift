@@ -15,7 +15,7 @@ public struct ChainEnd: Sendable {
   public static let remedy: String =
     "waiting does not help, and the operators must resume the network: see \"Halt and resume\" in docs/recovery.md"
 
-  let warning: String
+  public let warning: String
 
   /// Nil unless blocks have stopped for that reason. An observer does not hear who has lost a journal, so it cannot tell.
   init?(_ replica: Replica, _ host: ReplicaHost) {
@@ -25,7 +25,7 @@ public struct ChainEnd: Sendable {
     self.init(withoutJournal: lost, validators: replica.committee.n, quorum: replica.committee.quorum)
   }
 
-  init?(withoutJournal lost: [String], validators: Int, quorum: Int) {
+  public init?(withoutJournal lost: [String], validators: Int, quorum: Int) {
     guard validators - lost.count < quorum else { return nil }
     let subject = lost.count == 1 ? "has lost its journal" : "have lost their journals"
     warning =

@@ -4,15 +4,21 @@
 import Clearing
 import Governance
 import Ledger
-import Primitives
+public import Primitives
 
 /// What the validators publish of one kind of price.
-struct Publications: Equatable {
+public struct Publications {
   let need: PriceNeed
   /// In the committee's order.
   let isPublished: [Bool]
   /// For an index, the price of each validator that publishes it. Otherwise empty.
-  var prices: [Price?] = []
+  let prices: [Price?]
+
+  public init(need: PriceNeed, isPublished: [Bool], prices: [Price?] = []) {
+    self.need = need
+    self.isPublished = isPublished
+    self.prices = prices
+  }
 
   /// By the newest block, so that this machine's clock plays no part. Leaves out what nobody publishes.
   static func all(in clearing: ClearingHouse) -> [Publications] {
@@ -37,13 +43,15 @@ struct Publications: Equatable {
   /// How far a validator's price is from the median, in parts per million. Nil unless a quorum publishes.
   func deviation(of validator: Int, quorum: Int) -> Int64? {
     let sorted = prices.compactMap { $0 }.sorted()
-    guard sorted.count >= max(1, quorum), let own = prices[validator] else { return nil }
+    guard sorted.count >= max(1, quorum), prices.indices.contains(validator), let own = prices[validator] else {
+      return nil
+    }
     let median = (Int128(sorted[(sorted.count - 1) / 2]) + Int128(sorted[sorted.count / 2])) / 2
     return median > 0 ? Int64(clamping: (Int128(own) - median) * 1_000_000 / median) : nil
   }
 }
 
-struct OwnPriceWatch {
+public struct OwnPriceWatch {
   /// How the warnings about this validator's own prices begin.
   static let ownPrefix: String = "this validator"
   /// A feeder that restarts, a hand-over and a sudden move all pass sooner.
@@ -57,13 +65,15 @@ struct OwnPriceWatch {
   }
 
   private var onsets: [Subject: Instant] = [:]
-  private(set) var warnings: [String] = []
+  public private(set) var warnings: [String] = []
   /// Whether a warning is about this validator's own prices.
   private(set) var isFaulty: Bool = false
   private(set) var hasNoSpare: Bool = false
 
+  public init() {}
+
   /// Call it about once a second. `names` are the validators', and `symbols` the underlyings'.
-  mutating func note(
+  public mutating func note(
     _ all: [Publications], own: Int, quorum: Int, names: [String], symbols: [String], at now: Instant
   ) {
     let before = onsets

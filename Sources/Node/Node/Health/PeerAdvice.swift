@@ -1,7 +1,7 @@
 // Names the cause for each peer that cannot be reached, and what to check.
 
-import Primitives
-import Transport
+public import Primitives
+public import Transport
 
 public enum PeerAdvice {
   /// How each warning begins.
@@ -10,7 +10,8 @@ public enum PeerAdvice {
   private static let namedMax: Int = 8
 
   /// One warning for each cause. `isAlone`: no peer at all has a session, so the mistake is probably on this node.
-  static func warnings(about peers: [UnreachedPeer], isAlone: Bool, chain: Digest, ownKey: PublicKey) -> [String] {
+  public static func warnings(about peers: [UnreachedPeer], isAlone: Bool, chain: Digest, ownKey: PublicKey) -> [String]
+  {
     var groups: [(fault: DialFault, places: [String])] = []
     for peer in peers {
       let place = "\(peer.name) at \(peer.address)"

@@ -76,7 +76,7 @@ import Wire
     #expect(NodeWarnings.returnToVoting(validators: 3).contains("Halt and resume"))
     #expect(
       NodeWarnings.returnToVoting(validators: 4)
-        == "it resumes voting once the other validators prove that this is safe")
+        == "it resumes voting once 3 other validators that have their journals prove that this is safe")
   }
 
   @Test func whoIsTooOldForAnUpgradeIsSaid() {
