@@ -3287,16 +3287,15 @@ components:
           items:
             type: integer
     ChangeOutcome:
-      description: "The latest news of one change of the committee (CHANGE-6). A validator whose name is not known is called by the beginning of its key, as in \"validator 1a2b3c4d\". An event knows only the name of a newcomer, because it is made from its block alone."
+      description: "The latest news of one change of the committee (CHANGE-6), or the lapse of a change of any kind (VOTE-1). A validator whose name is not known is called by the beginning of its key, as in \"validator 1a2b3c4d\". An event knows only the name of a newcomer, because it is made from its block alone."
       type: object
       required: [id, kind, summary, cause, wasApproved, state, absent, height]
       properties:
         id:
           type: integer
         kind:
-          description: "The kind and the summary are those that the change had while it was pending."
+          description: "The kind and the summary are those that the change had while it was pending. Unless it has lapsed, the kind is add, remove, replace, replaceKey, address or data."
           type: string
-          enum: [add, remove, replace, replaceKey, address, data]
         summary:
           type: string
         cause:
@@ -3309,7 +3308,7 @@ components:
           type: string
           enum: [inForce, retrying, dropped]
         reason:
-          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits, keyJailed or cannotVote. Others may be added. A change that is in force has none."
+          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits, keyJailed, cannotVote or lapsed. Others may be added. A change that is in force has none."
           type: string
         explanation:
           description: "The reason and the remedy, in sentences."
@@ -4486,7 +4485,7 @@ components:
     LedgerForecast:
       description: "The size of this node's `ledger`, and when it will be full at the growth rate of about the last 15 minutes."
       type: object
-      required: [fileBytes, liveBytes, limitBytes, limitedBy, growthBytesPerDay, daysLeft, plateauBytes]
+      required: [fileBytes, liveBytes, limitBytes, limitedBy, growthBytesPerDay, daysLeft, plateauBytes, otherGrowthBytesPerDay]
       properties:
         fileBytes:
           type: integer
@@ -4506,6 +4505,9 @@ components:
           type: [number, "null"]
         plateauBytes:
           description: "The file size at which retention stops growth; null without retention, or if that size exceeds the limit."
+          type: [integer, "null"]
+        otherGrowthBytesPerDay:
+          description: "How fast other files, such as backups, fill the ledger's disk; null unless that shortens `daysLeft`."
           type: [integer, "null"]
     LedgerForecastLimit:
       type: string
@@ -6353,7 +6355,7 @@ components:
       required: [code, message, height, stateRoot, consistency]
       properties:
         code:
-          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted (SERVICE-3)."
+          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed addition); notInstalled if too few validators could follow an upgrade at a height (UPGRADE-4); aheadOfAnchor, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted (SERVICE-3)."
           type: [string, "null"]
         message:
           type: [string, "null"]
@@ -7570,6 +7572,33 @@ components:
         restriction:
           description: "A sentence that says why healing would give it no seat of another operator; absent if it would (HEAL-2)."
           type: string
+    StandbyVote:
+      description: "A nomination or a dismissal of a standby that lacks a quorum, or has lapsed without one (VOTE-1)."
+      type: object
+      required: [kind, name, publicKey, state, approvals]
+      properties:
+        kind:
+          type: string
+          enum: [nomination, dismissal]
+        name:
+          description: "Of the candidate or standby, like the key."
+          type: string
+        publicKey:
+          $ref: "#/components/schemas/Hash"
+        state:
+          type: string
+          enum: [open, lapsed]
+        approvals:
+          description: "The names of the validators that have voted for it. Empty once it has lapsed."
+          type: array
+          items:
+            type: string
+        lapsesAt:
+          description: "When an open vote lapses. Absent before protocol version 7."
+          $ref: "#/components/schemas/Time"
+        height:
+          description: "The block in which it has lapsed."
+          type: integer
     Status:
       type: object
       required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, build, protocolVersion, newestProtocolVersion, upgrade, sealing, fallback, underlyings, marketWarnings, warnings, consistency]
@@ -7615,6 +7644,9 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Sync"
             - type: "null"
+        halt:
+          description: "Present once no block has come for ten seconds, or for four heartbeats if that is longer."
+          $ref: "#/components/schemas/StatusHalt"
         peers:
           description: "Number of connected validators."
           type: integer
@@ -7655,10 +7687,13 @@ components:
           description: "The newest protocol version that this node supports."
           type: integer
         upgrade:
-          description: "The approved upgrade and its activation height; null if there is none."
+          description: "The approved upgrade and its activation height; null if there is none. An upgrade that is scheduled for a time gets its height only a few blocks in advance."
           oneOf:
             - $ref: "#/components/schemas/Upgrade"
             - type: "null"
+        timedUpgrade:
+          description: "The approved upgrade, if it is scheduled for a time."
+          $ref: "#/components/schemas/TimedUpgrade"
         marginNoticeEnd:
           description: "Only while a margin notice runs: the real time from which the new maintenance margin applies. From protocol version 4, an outage moves it later."
           $ref: "#/components/schemas/Time"
@@ -7703,7 +7738,7 @@ components:
           description: "Present while there are leveraged positions, and no backstop provider could take any over. The wording may change."
           type: string
         priceWarnings:
-          description: "About surfaces that are carried or overdue, and about prices for which this validator has at most one source. Absent while there are none. The wording may change."
+          description: "About surfaces that are carried or overdue, prices without a spare publisher, and this validator's own prices: missing, far from the median, or from at most one source. Absent while there are none. The wording may change."
           type: array
           items:
             type: string
@@ -7714,6 +7749,17 @@ components:
         consistency:
           description: "Always \"local\": a node says this of itself."
           $ref: "#/components/schemas/Consistency"
+    StatusHalt:
+      description: "A time in which no block has become final on this node."
+      type: object
+      required: [seconds, permanent]
+      properties:
+        seconds:
+          description: "Since the last block, or since the node started."
+          type: integer
+        permanent:
+          description: "True if this node knows that no block can ever follow, so that the network has to be resumed."
+          type: boolean
     StopWarning:
       type: object
       required: [instrument, kind, onceFilled, orders, message]
@@ -8162,6 +8208,24 @@ components:
       description: "A time in ISO 8601, in UTC."
       type: string
       format: "date-time"
+    TimedUpgrade:
+      description: "An upgrade that the validators have scheduled for a time (UPGRADE-1)."
+      type: object
+      required: [version, time, unready, waitsFor]
+      properties:
+        version:
+          type: integer
+        time:
+          description: "No earlier block follows the version."
+          $ref: "#/components/schemas/Time"
+        unready:
+          description: "The names of the validators that have not said on the chain that they run the version."
+          type: array
+          items:
+            type: string
+        waitsFor:
+          description: "What still has to happen, in words that complete \"waits for\"."
+          type: string
     TimelineInterval:
       type: object
       required: [from, samples, within]
@@ -8580,7 +8644,7 @@ components:
           description: "Number of failed key generations for this change (CHANGE-5). It is dropped after the third or, with seven or more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not count."
           type: integer
         stage:
-          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
+          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, upgrade, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
           type: string
         awaited:
           description: "The names of those who hold it up. A newcomer has its proposed name."
@@ -8593,6 +8657,9 @@ components:
         cause:
           type: string
           enum: [proposal, evidence, health]
+        lapsesAt:
+          description: "When it lapses without a quorum (VOTE-1). Absent once it is approved, and before protocol version 7."
+          $ref: "#/components/schemas/Time"
     ValidatorGroup:
       description: "Validators that declare the same value."
       type: object
@@ -8629,6 +8696,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/ChangeOutcome"
+        standbyVotes:
+          description: "The nominations and dismissals that lack a quorum, and the latest 16 that have lapsed. Absent if there are none."
+          type: array
+          items:
+            $ref: "#/components/schemas/StandbyVote"
         concentratedOperators:
           description: "The declared operators that have several seats, and more than `faulty`."
           type: array

@@ -690,9 +690,9 @@ class Measure(Model):
 
 
 class ValidatorChangeEvent(Model):
-    """The latest news of one change of the committee (CHANGE-6). A validator whose name is not known is called by
-    the beginning of its key, as in 'validator 1a2b3c4d'. An event knows only the name of a newcomer, because it
-    is made from its block alone.
+    """The latest news of one change of the committee (CHANGE-6), or the lapse of a change of any kind (VOTE-1). A
+    validator whose name is not known is called by the beginning of its key, as in 'validator 1a2b3c4d'. An event
+    knows only the name of a newcomer, because it is made from its block alone.
     """
 
     id: int
@@ -1456,6 +1456,15 @@ class Upgrade(Model):
     from_: int
 
 
+class TimedUpgrade(Model):
+    """An upgrade that the validators have scheduled for a time (UPGRADE-1)."""
+
+    version: int
+    time: datetime
+    unready: list[str]
+    waits_for: str
+
+
 class SurfaceStatus(Model):
     """The network's forwards and volatilities of one underlying. Every node knows them, because they are part of the
     state.
@@ -1507,6 +1516,7 @@ class Status(Model):
     protocol_version: int
     newest_protocol_version: int
     upgrade: Upgrade | None
+    timed_upgrade: TimedUpgrade | None = None
     margin_notice_end: datetime | None = None
     notices: list[MarketChange] = field(default_factory=list)
     underlyings: list[UnderlyingStatus]
