@@ -138,6 +138,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   case identityKeyKeepsVote, identityKeyReplacesOperator
+  // Upgrades and open votes.
+  case upgradeIgnoresTime, upgradeIgnoresReadiness, openVoteNeverLapses, withdrawnApprovalCounts
+  case keyGenerationCountsBlocksOnly
   // Beyond the bounds of the checkers' excuses.
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
   case doubtEntersSettlement, futureCandidateAccepted, callBackdated

@@ -92,6 +92,8 @@ public let newestProtocolVersion: ProtocolVersion = 7
   @inlinable public var replacesLostGroupKey: Bool { includes(2) }
   /// ASYNC-9: a committee can make threshold keys of its own, beside the group key.
   @inlinable public var makesCommitteeKeys: Bool { includes(2) }
+  /// TSS-14: a phase of a key generation waits for a minimum of time, however fast blocks come.
+  @inlinable public var keyGenerationHasMinimumTime: Bool { includes(7) }
 
   // MARK: Validators
 
@@ -103,6 +105,12 @@ public let newestProtocolVersion: ProtocolVersion = 7
   @inlinable public var sparesSilentHolders: Bool { includes(6) }
   /// HEAL-1, HEAL-2: a rule gives a seat to the standby that concentrates the set least.
   @inlinable public var healsWithoutConcentrating: Bool { includes(5) }
+  /// UPGRADE-1 to UPGRADE-3: an upgrade names a time in place of a height, and waits until a quorum runs its version.
+  @inlinable public var schedulesUpgradesByTime: Bool { includes(7) }
+  /// VOTE-1: whatever has not found a quorum within a week lapses.
+  @inlinable public var lapsesOpenVotes: Bool { includes(7) }
+  /// VOTE-2: a validator can take its approval back.
+  @inlinable public var withdrawsApprovals: Bool { includes(7) }
 
   // MARK: Clearing
 

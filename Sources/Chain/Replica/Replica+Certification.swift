@@ -223,7 +223,7 @@ extension Replica {
     let hashes = sent.map { $0.proposal.header.hash(chain: chain) }
     let proven = sent.indices.last { sent[$0].certificate.block == hashes[$0] } ?? sent.endIndex - 1
     // V14: a node that is about to stop needs the list of the block where it does.
-    guard groupKey != nil, clearing.upgrade(beyond: settings.newestVersion) == nil,
+    guard groupKey != nil, clearing.neededProtocolVersion <= settings.newestVersion,
       let last = sent.prefix(proven + 1).lastIndex(where: { $0.stateCertificate != nil })
     else { return sent }
     var spared = sent

@@ -178,6 +178,7 @@ extension Replica {
       takePart(after: block.header, now, into: &effects)
       holdCommitteeKeys(after: block.header, at: now, into: &effects)
       reportLate(at: block.header.height, now)
+      declareVersion(at: block.header.height, now)
       rejoin(at: block.header.height, now, into: &effects)
       prosecute(at: block.header.height, now)
       ordering.stepConsensus(.finalRoot(height: block.header.height, stateRoot: executed.stateRoot), at: now)

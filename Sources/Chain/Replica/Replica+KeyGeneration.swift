@@ -25,7 +25,8 @@ extension Replica {
     // What a node that catches up says in a phase that is over nobody hears. Who is to become a validator is always some
     // blocks behind.
     let isHandover = schedule.handover != nil
-    guard networkHeight < (isHandover ? height.saturatingAdding(Self.ceremonyLagMax) : running.deadline) else { return }
+    let deadline = isHandover ? height.saturatingAdding(Self.ceremonyLagMax) : running.deadline
+    guard networkHeight < deadline || isPhaseProlonged(in: schedule, at: now.wall) else { return }
     let hadSeed = certifier.keeper.seed(of: running.ceremony.id) != nil
     guard running.ceremony.dealers.contains(identity.key) || running.ceremony.recipients.contains(identity.key),
       let party = certifier.party(in: running, schedule, signer: identity.signer, into: &effects)
@@ -54,6 +55,12 @@ extension Replica {
       certifier.noteSpoken(in: running.phaseNumber, at: height, now: now.monotonic)
       ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
     }
+  }
+
+  /// TSS-14: on a busy network a phase lasts beyond its window, so a node that is some blocks behind is still heard.
+  private func isPhaseProlonged(in schedule: KeySchedule, at time: Timestamp) -> Bool {
+    let epoch = clearing.parameter(.epochSeconds).multiplied(by: Duration64.second) ?? .max
+    return schedule.pace?.isWithin(minimum: CeremonyPace.minimumTime(inEpochsOf: epoch), at: time) == true
   }
 
   /// RECONF-7: the present committee was still ordering blocks after this process had started, and this node is no member. So

@@ -1,8 +1,11 @@
 // A node executes no block of a protocol version that it cannot run (V14): it stops in front of the first one, when all
-// before it is in its ledger, and another program goes on from there.
+// before it is in its ledger, and another program goes on from there. A validator also says on the chain which version it runs, so
+// that a timed upgrade can wait for a quorum (UPGRADE-2).
 
 import Clearing
+import Consensus
 import Execution
+import Gossip
 public import Governance
 public import Primitives
 
@@ -20,6 +23,18 @@ extension Upgrade {
 }
 
 extension Replica {
+  /// UPGRADE-2, after each final block.
+  mutating func declareVersion(at height: Height, _ now: Moment) {
+    guard committee.protocolRules.schedulesUpgradesByTime, role.isValidator, !ordering.isLaneSuspended, !isBehind,
+      declarations.takeTurn(
+        toDeclare: settings.newestVersion, recorded: clearing.declaredVersion(of: identity.key), at: now.monotonic)
+    else { return }
+    let bytes = identity.transaction(.declareVersion(settings.newestVersion), random: height, at: now.wall)
+    if laneAccepts(transactionBytes: bytes.count) {
+      ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
+    }
+  }
+
   /// V14: what was decided ends here for this program. A node that is behind may have missed what proves the state of the last
   /// blocks, and then has them fetched again by the other program.
   mutating func stopIfOutdated(into effects: inout [Effect]) {

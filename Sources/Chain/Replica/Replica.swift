@@ -60,6 +60,7 @@ public struct Replica {
   var seat: SeatCheck
   var keyring: CommitteeKeyring
   var docket: Docket = Docket()
+  var declarations: VersionDeclarations = VersionDeclarations()
   var bundles: BundleSender = BundleSender()
   /// Chooses the timer and batch settings. It outlasts committees.
   public internal(set) var tuner: Tuner

@@ -13,6 +13,11 @@ public enum GovernanceLimits {
   }
   /// CHANGE-6: the state keeps this many outcomes of approved changes, and as many of others.
   public static let maxOutcomes: Int = 16
+  /// VOTE-1: how long a change, a nomination or a dismissal can gather approvals.
+  public static let voteLifetime: Timestamp = 7 * Duration64.day
+  /// UPGRADE-3: the blocks from the one in which an upgrade falls due to its activation. That is one more than a batch of
+  /// sealed orders gets to open (SEAL-11).
+  public static func activationNotice(faults: Int) -> Height { Height(clamping: faults) + 9 }
   /// ATTEST-1: for one voting key.
   public static let maxAttestationKeysPerDay: UInt32 = 16
   /// No removal leaves fewer (V3).

@@ -18,4 +18,8 @@ public enum GovernanceTable {
   @inlinable public static var operatorKeys: TableID { TableID(106) }
   @inlinable public static var changeOutcomes: TableID { TableID(93) }
   @inlinable public static var attestationKeys: TableID { TableID(94) }
+  @inlinable public static var declaredVersions: TableID { TableID(160) }
+  @inlinable public static var activationBlock: TableID { TableID(161) }
+  @inlinable public static var voteDeadlines: TableID { TableID(162) }
+  @inlinable public static var lapsedVotes: TableID { TableID(163) }
 }

@@ -21,6 +21,8 @@ public struct ValidatorGovernance: StateTables {
   public private(set) var standbys: StandbyPool = StandbyPool()
   public private(set) var operatorKeys: OperatorKeys = OperatorKeys()
   public private(set) var attestationKeys: AttestationKeys = AttestationKeys()
+  public private(set) var deadlines: VoteDeadlines = VoteDeadlines()
+  public private(set) var upgradeGate: UpgradeGate = UpgradeGate()
   public private(set) var protocolState: ProtocolState
   /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
   private let byAddress: any Sendable = 0
@@ -31,7 +33,7 @@ public struct ValidatorGovernance: StateTables {
     let listed = (
       visitor.list(&validatorSet), visitor.list(&changes), visitor.list(&bonds), visitor.list(&offences),
       visitor.list(&health), visitor.list(&standbys), visitor.list(&operatorKeys), visitor.list(&attestationKeys),
-      visitor.list(&protocolState)
+      visitor.list(&deadlines), visitor.list(&upgradeGate), visitor.list(&protocolState)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -76,15 +78,23 @@ public struct ValidatorGovernance: StateTables {
   /// In the order of proposing. The engine enacts or refuses each, and then calls `finishMarketChange`.
   public var decidedMarketChanges: [(id: ChangeID, change: MarketChange)] { changes.decidedMarketChanges }
 
+  /// V13: the upgrade that is decided and not in force yet, once its activation block is known.
+  public var upgrade: Upgrade? { upgradeGate.upgrade ?? changes.upgrade }
+
+  /// UPGRADE-2: the newest version that a validator has said it runs. Without its word, the version in force.
+  public func declaredVersion(of identity: PublicKey) -> ProtocolVersion {
+    upgradeGate.declaredVersion(of: identity) ?? protocolState.rules.version
+  }
+
   /// The version that executes the block after the one at `height`.
   public func version(after height: Height) -> ProtocolVersion {
-    guard let upgrade = changes.upgrade, upgrade.from <= height &+ 1 else { return protocolState.rules.version }
+    guard let upgrade, upgrade.from <= height &+ 1 else { return protocolState.rules.version }
     return upgrade.version
   }
 
   /// V14: what a program cannot follow that runs `newest` at most, in force or to come.
   public func upgrade(beyond newest: ProtocolVersion) -> Upgrade? {
-    protocolState.upgrade(beyond: newest, in: changes)
+    protocolState.upgrade(beyond: newest, decided: upgrade)
   }
 
   /// Of any key, whether a validator's or not.
@@ -140,6 +150,8 @@ public struct ValidatorGovernance: StateTables {
     // Else whoever held the former keys could send somebody after the new validators (H8).
     standbys.removeAll()
     health.removeAll()
+    deadlines.removeAll()
+    upgradeGate.removeAll()
     keepKeys(of: validators.map(\.key))
     validatorSet.install(validators, number: committee.number &+ 1, at: height)
     holdFormerCommitteeAccountable(from: time)
@@ -161,8 +173,9 @@ public struct ValidatorGovernance: StateTables {
     let height: Height = context.height
     health.watch(context.canChangeValidators ? conduct : nil, of: committee)
     let orderedBy: Epoch = committee.number
-    let isActivation: Bool = protocolState.stepVersion(&changes, at: height)
+    let isActivation: Bool = protocolState.stepVersion(to: changes.isEmpty ? nil : upgrade, &changes, at: height)
     changes.beginBlock(at: height, under: protocolState.rules)
+    lapseOverdueVotes(in: context)
     let effects: [GovernanceEffect] = steps.isEmpty ? [] : stepMembership(steps, at: height)
     adjustHealth(to: steps, orderedBy: orderedBy)
     if protocolState.needsMigration {
@@ -175,6 +188,28 @@ public struct ValidatorGovernance: StateTables {
     stepPeriods(isActivation: isActivation, in: context)
     if validatorSet.isInstalled(at: height) { offences.forgetOffences(of: validatorSet, at: height) }
     return effects
+  }
+
+  /// Drops what has not found a quorum in time, before this block's transactions could complete it (VOTE-1).
+  private mutating func lapseOverdueVotes(in context: GovernanceContext) {
+    for vote in deadlines.takeOverdue(at: context.time) {
+      switch vote {
+      case .change(let id):
+        // An activation in this block has dropped the open upgrades.
+        if changes[id] != nil { changes.drop(id, because: .lapsed) }
+      case .nomination(let key):
+        noteLapse(of: vote, about: key, at: context.height)
+        standbys.dropNomination(of: key)
+      case .dismissal(let key):
+        noteLapse(of: vote, about: key, at: context.height)
+        standbys.dropDismissal(of: key)
+      }
+    }
+  }
+
+  private mutating func noteLapse(of vote: OpenVote, about key: PublicKey, at height: Height) {
+    guard let name = standbys[key]?.validator.name else { return }
+    deadlines.note(LapsedVote(name: name, at: height), of: vote)
   }
 
   /// Keeps a change of the validators from counting against their health. Reports about the committee `orderedBy` end with
@@ -234,7 +269,23 @@ public struct ValidatorGovernance: StateTables {
       standbys.rest()
       heal(in: &context)
     }
+    setDeadlines(at: context.time)
+    stepTimedUpgrade(in: context)
     return changes.endBlock().map(GovernanceEffect.changeOutcome)
+  }
+
+  private mutating func setDeadlines(at time: Timestamp) {
+    guard protocolState.rules.lapsesOpenVotes else { return }
+    deadlines.endBlock(changes: changes, standbys: standbys, at: time)
+  }
+
+  /// UPGRADE-3. The set that a change is about to bring in must be ready too, because it may take over at the activation.
+  private mutating func stepTimedUpgrade(in context: GovernanceContext) {
+    let committee = committee
+    upgradeGate.keepDeclarations(of: committee, beyond: protocolState.rules.version)
+    let decided = changes.isEmpty ? nil : changes.timedUpgrade
+    let successors = decided == nil ? committee : Members(changes.afterScheduled(committee.validators))
+    upgradeGate.endBlock(awaiting: decided, committee: committee, successors: successors, in: context)
   }
 
   /// Changes of the committee come into force or fail, and with them those who stand by.
@@ -389,9 +440,15 @@ public struct ValidatorGovernance: StateTables {
     return [.ensureAccount(AccountID(key))]
   }
 
-  /// V5
+  /// V5, VOTE-2
   public mutating func withdraw(_ id: ChangeID, by sender: ActionSender) throws(GovernanceError) {
-    try changes.withdraw(id, by: sender, of: voters)
+    try changes.withdraw(id, by: sender, of: voters, under: protocolState.rules)
+  }
+
+  /// UPGRADE-2. The identity key signs, because only the node knows which release it runs.
+  public mutating func declare(_ version: ProtocolVersion, by sender: ActionSender) throws(GovernanceError) {
+    _ = try committee.authorize(sender)
+    upgradeGate.declare(version, for: sender.key, under: protocolState.rules.version)
   }
 
   /// H7 to H9.
@@ -404,6 +461,7 @@ public struct ValidatorGovernance: StateTables {
     case .dismiss(let key):
       try standbys.dismiss(key, by: sender, of: voters)
       keepKeys(of: identities)
+    case .withdrawVote(let key): try standbys.withdrawVote(on: key, by: sender, of: voters)
     case .rejoin:
       try standbys.rejoin(sender, isJailed: offences.isJailed(sender.key, at: context.height), at: context.height)
     }

@@ -326,7 +326,7 @@ public struct Doctor {
       return fine("protocol", "this program runs version \(node.newestVersion)")
     }
     add(
-      "protocol", known.isDue ? .bad : .warning, known.upgrade.demand(on: node.newestVersion),
+      "protocol", known.isDue ? .bad : .warning, known.demand,
       "Install a newer novation and start it; nothing is lost.")
   }
 

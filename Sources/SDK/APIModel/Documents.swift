@@ -225,8 +225,11 @@ public struct StatusDocument: Codable, Sendable {
   public var protocolVersion: UInt32
   /// The newest protocol version that this node supports.
   public var newestProtocolVersion: UInt32
-  /// The approved upgrade and its activation height; null if there is none.
+  /// The approved upgrade and its activation height; null if there is none. An upgrade that is scheduled for a time gets
+  /// its height only a few blocks in advance.
   @Nullable public var upgrade: Upgrade?
+  /// The approved upgrade, if it is scheduled for a time.
+  public var timedUpgrade: TimedUpgradeDocument?
   /// Only while a margin notice runs: the real time from which the new maintenance margin applies. From protocol
   /// version 4, an outage moves it later.
   public var marginNoticeEnd: TimeText?

@@ -7,7 +7,8 @@ extension ActionTag {
   public var isForOperators: Bool {
     switch self {
     case .observe, .deposit, .closeWithdrawal, .attest, .list, .setState, .setListingRule, .proposeChange,
-      .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence, .measure:
+      .approveChange, .withdrawChange, .declareVersion, .standby, .report, .postBond, .releaseBond, .reportEvidence,
+      .measure:
       true
     case .place, .placeInVolatility, .cancel, .amend, .quote, .trigger, .linked, .sealed, .protect, .lease,
       .createCombo, .negotiate, .bid, .backstop, .fund, .transfer, .withdraw, .withdrawFromSource, .cancelWithdrawal,

@@ -199,7 +199,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     /// more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not
     /// count.
     public var failures: UInt32
-    /// What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch
+    /// What it waits for. Before its resharing: approval, queue (another change), groupKey, block, upgrade, prices, or epoch
     /// before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and
     /// sealedBatch, or epoch before version 5. Others may be added.
     public var stage: String
@@ -209,6 +209,8 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var attemptsAllowed: UInt32?
     /// - Values: proposal, evidence, health
     public var cause: String
+    /// When it lapses without a quorum (VOTE-1). Absent once it is approved, and before protocol version 7.
+    public var lapsesAt: TimeText?
 
     public init(
       id: UInt64, kind: String, summary: String, values: [ChangedValue], proposer: String, approvals: [String],
@@ -276,6 +278,8 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// What became of the latest changes of the committee, oldest first: at most 16 approved ones and 16 others
   /// (CHANGE-6). Absent before protocol version 5.
   public var outcomes: [ChangeOutcomeDocument]?
+  /// The nominations and dismissals that lack a quorum, and the latest 16 that have lapsed. Absent if there are none.
+  public var standbyVotes: [StandbyVoteDocument]?
   /// The declared operators that have several seats, and more than `faulty`.
   public var concentratedOperators: [OperatorSeatsDocument]
   /// The protocol version that every node needs: the one in force, or that of an approved upgrade.

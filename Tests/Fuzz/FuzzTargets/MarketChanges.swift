@@ -65,7 +65,8 @@ extension FuzzTarget {
     return
       (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [
         .measure(measures[0]), delegation, naming,
-      ] + promptChanges.map(Action.proposeChange))
+      ] + promptChanges.map(Action.proposeChange)
+      + [.declareVersion(newestProtocolVersion + 1), .standby(.withdrawVote(Market.authority))])
       .map {
         Transaction(
           chain: Market.chain, signer: Market.custodian, nonce: 1, expiry: 1, mode: .bestEffort, actions: [$0])

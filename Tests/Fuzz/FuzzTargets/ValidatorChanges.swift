@@ -14,6 +14,7 @@ extension FuzzTarget {
     return [
       .replace(old, by: Validator(name: "new", key: new, host: "new", port: 1)),
       .replaceKeyAndAddress(old, by: new, host: "new", port: 1), .attestationKey(new), .attestationKey(nil),
+      .timedUpgrade(TimedUpgrade(version: newestProtocolVersion + 1, time: Duration64.day)),
     ]
   }
 
@@ -21,7 +22,7 @@ extension FuzzTarget {
   static var changeOutcomes: [ChangeOutcome] {
     let failures: [ChangeFailure] = [
       .absent([Market.authority]), .tooFewDealings, .resharingFailed, .withdrawn, .superseded(by: 2), .proposerLeft,
-      .noLongerFits, .keyJailed, .cannotVote(Market.authority, .wrongClock),
+      .noLongerFits, .keyJailed, .cannotVote(Market.authority, .wrongClock), .lapsed,
     ]
     return ([.inForce, .retrying(failures[0])] + failures.map(ChangeOutcome.State.dropped)).map {
       ChangeOutcome(1, promptChanges[0], cause: .proposal, wasApproved: true, state: $0, at: 9)
@@ -61,6 +62,7 @@ extension FuzzTarget {
       precondition(Set(after.map(\.key)).count == after.count, "validator-change: one key has two seats")
     },
     decoder("change-outcome", { changeOutcomes }),
+    decoder("open-vote", { [OpenVote.change(1), .nomination(Market.authority), .dismissal(Market.authority)] }),
     FuzzTarget("seat-refusal", seeds: { refusals.map(\.entry) }) { bytes in
       guard let refusal = SeatRefusal(entry: bytes) else { return }
       precondition(refusal.entry == bytes, "seat-refusal: it has two encodings")

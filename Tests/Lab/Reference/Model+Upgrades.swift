@@ -1,5 +1,5 @@
-// Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13, VER-8
-// and OPERATOR-1 to OPERATOR-4.
+// Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13, VER-8,
+// UPGRADE-1 to UPGRADE-3, VOTE-1, VOTE-2 and OPERATOR-1 to OPERATOR-4.
 
 import Clearing
 package import Governance
@@ -9,6 +9,7 @@ package import Primitives
 package struct Motion {
   enum Subject {
     case upgrade(Upgrade)
+    case timedUpgrade(TimedUpgrade)
     case parameter(ParameterValue)
     case market(MarketChange)
     case operatorKey(PublicKey, of: PublicKey)
@@ -18,6 +19,18 @@ package struct Motion {
   var proposer: PublicKey
   var proposedAt: Height
   var approvals: Set<PublicKey>
+  /// VOTE-1: the time of the first block under that rule in which it was open.
+  var openSince: Timestamp?
+
+  var change: ValidatorChange {
+    switch subject {
+    case .upgrade(let upgrade): .upgrade(upgrade)
+    case .timedUpgrade(let upgrade): .timedUpgrade(upgrade)
+    case .parameter(let new): .parameter(new)
+    case .market(let change): .market(change)
+    case .operatorKey(let key, let identity): .operatorKey(key, of: identity)
+    }
+  }
 }
 
 extension Model {
@@ -32,33 +45,73 @@ extension Model {
 
   var voters: [PublicKey] { genesis.validators.map { state.operatorKeys[$0] ?? $0 } }
 
-  func isDecided(_ motion: Motion) -> Bool {
-    let count: Int = genesis.validators.count
-    return motion.approvals.count >= (count + (count - 1) / 3) / 2 + 1
-  }
+  private var faults: Int { (genesis.validators.count - 1) / 3 }
+  private var quorumOfVoters: Int { (genesis.validators.count + faults) / 2 + 1 }
+
+  func isDecided(_ motion: Motion) -> Bool { motion.approvals.count >= quorumOfVoters }
 
   /// At the start of a block. Returns whether it activates another version.
-  mutating func enactMotions() -> Bool {
+  mutating func enactMotions(at time: Timestamp) -> Bool {
     let former: ProtocolVersion = state.version
     for (id, motion) in state.motions where isDecided(motion) {
       switch motion.subject {
       case .upgrade(let upgrade): if upgrade.from <= state.height { state.version = upgrade.version }
+      case .timedUpgrade(let upgrade):
+        if state.upgradeDueSince.map({ $0 + Height(faults) + 9 }) == state.height { state.version = upgrade.version }
       case .parameter(let new): (state.parameters[new.parameter], state.motions[id]) = (new.value, nil)
       case .market, .operatorKey: break
       }
     }
     for (id, motion) in state.motions {
+      if case .timedUpgrade(let upgrade) = motion.subject, upgrade.version <= state.version { state.motions[id] = nil }
       guard case .upgrade(let upgrade) = motion.subject else { continue }
       let isHalfOver: Bool = 2 * (state.height - motion.proposedAt) >= upgrade.from - motion.proposedAt
       if upgrade.version <= state.version || isHalfOver && !isDecided(motion) { state.motions[id] = nil }
     }
+    lapseMotions(at: time)
     return state.version != former
+  }
+
+  /// VOTE-1, V12
+  private mutating func lapseMotions(at time: Timestamp) {
+    for (id, motion) in state.motions.sorted(by: { $0.key < $1.key }) where !isDecided(motion) {
+      guard let since = motion.openSince else { continue }
+      var isOver = time - since >= 7 * Duration64.day
+      if case .timedUpgrade(let upgrade) = motion.subject, time >= since / 2 + upgrade.time / 2 { isOver = true }
+      guard isOver else { continue }
+      state.motions[id] = nil
+      state.lapsed.append(
+        ChangeOutcome(
+          id, motion.change, cause: .proposal, wasApproved: false, state: .dropped(.lapsed), at: state.height))
+    }
+  }
+
+  /// At the end of a block, also of one that waits.
+  mutating func endMotions(at time: Timestamp) {
+    guard protocolRules.lapsesOpenVotes else { return }
+    for (id, motion) in state.motions where motion.openSince == nil { state.motions[id]?.openSince = time }
+    for outcome in state.lapsed { state.emit(.validatorChange(outcome)) }
+    state.lapsed = []
+    let isDue = state.motions.values.contains { motion in
+      guard case .timedUpgrade(let upgrade) = motion.subject, isDecided(motion), upgrade.time <= time else {
+        return false
+      }
+      return state.declaredVersions.values.count { $0 >= upgrade.version } >= quorumOfVoters
+    }
+    state.upgradeDueSince = isDue ? state.upgradeDueSince ?? state.height : nil
+  }
+
+  /// UPGRADE-2
+  mutating func declare(_ version: ProtocolVersion, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+    guard genesis.validators.contains(signer), account.words == signer.words else { throw Rejection(.notAuthorized) }
+    state.declaredVersions[signer] = version
   }
 
   mutating func propose(_ change: ValidatorChange, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
     let subject: Motion.Subject
     switch change {
     case .upgrade(let upgrade): subject = .upgrade(upgrade)
+    case .timedUpgrade(let upgrade): subject = .timedUpgrade(upgrade)
     case .parameter(let new): subject = .parameter(new)
     case .market(let change): subject = .market(change)
     case .operatorKey(let key, let identity):
@@ -93,7 +146,10 @@ extension Model {
     guard motion.approvals.insert(signer).inserted else { throw Rejection(.changeClosed) }
     switch motion.subject {
     case .upgrade(let upgrade):
-      guard upgrade.version == state.version + 1, upgrade.from > state.height else { throw Rejection(.badUpgrade) }
+      guard !protocolRules.schedulesUpgradesByTime, upgrade.version == state.version + 1, upgrade.from > state.height
+      else { throw Rejection(.badUpgrade) }
+    case .timedUpgrade(let upgrade):
+      guard upgrade.version == state.version + 1, upgrade.time > state.timestamp else { throw Rejection(.badUpgrade) }
     case .parameter(let new):
       guard new.parameter.range(under: protocolRules).contains(new.value) else { throw Rejection(.badTerms) }
     case .market:
@@ -113,8 +169,11 @@ extension Model {
   mutating func withdrawMotion(_ id: ChangeID, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
     try requireValidator(signer, account)
     guard let motion = state.motions[id] else { throw Rejection(.unknownChange) }
-    guard motion.proposer == signer else { throw Rejection(.notAuthorized) }
-    state.motions[id] = nil
+    guard motion.proposer != signer else { return state.motions[id] = nil }
+    // VOTE-2
+    guard protocolRules.withdrawsApprovals, motion.approvals.contains(signer) else { throw Rejection(.notAuthorized) }
+    guard !isDecided(motion) else { throw Rejection(.changeClosed) }
+    state.motions[id]?.approvals.remove(signer)
   }
 
   private func check(operatorKey key: PublicKey, of identity: PublicKey) throws(Rejection) {
@@ -140,7 +199,7 @@ extension Model {
   /// Whether deciding one replaces the other.
   private static func isRival(_ one: Motion.Subject, _ other: Motion.Subject) -> Bool {
     switch (one, other) {
-    case (.upgrade, .upgrade): true
+    case (.upgrade, .upgrade), (.timedUpgrade, .timedUpgrade): true
     case (.parameter(let a), .parameter(let b)): a.parameter == b.parameter
     default: false
     }

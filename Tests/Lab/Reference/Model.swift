@@ -95,7 +95,8 @@ public struct Model: Sendable {
     guard block.sealing.verdict == .waiting else { return unlock(lock, in: block) + advance(block, after: lost) }
     // SEAL-8
     state.height = block.height
-    _ = enactMotions()
+    _ = enactMotions(at: time(of: block))
+    defer { endMotions(at: time(of: block)) }
     return block.transactions.enumerated().compactMap { execute($1, place: $0, key: nil) }
   }
 
@@ -115,7 +116,7 @@ public struct Model: Sendable {
     state.delegationsBefore = state.delegations.reduce(into: [:]) { valid, lent in
       valid[lent.key] = lent.value.filter { delegation(lent.key, $0.key) != nil }
     }
-    let isActivation = enactMotions()
+    let isActivation = enactMotions(at: state.timestamp)
     prolongNotices(by: lost.notices)
     prolongPeriods(by: lost.periods, since: before)
     lapseMeasures(after: lost.periods)
@@ -155,6 +156,7 @@ public struct Model: Sendable {
     }
     sweepCombos()
     endExitsOfClosedPositions()
+    endMotions(at: state.timestamp)
     return outcomes + closeQueue(block.sealing)
   }
 
@@ -176,7 +178,7 @@ public struct Model: Sendable {
       case .port(let request): request.system == .delivery ? 0 : 2
       case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate, .proposeChange,
         .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond, .reportEvidence,
-        .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .sealed:
+        .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .sealed, .declareVersion:
         2
       case .cancel, .deposit, .closeWithdrawal, .observe, .list, .setState, .protect, .lease, .revoke,
         .cancelWithdrawal, .attest, .setListingRule, .measure:
@@ -417,6 +419,7 @@ public struct Model: Sendable {
     case .proposeChange(let change): try propose(change, signer, account)
     case .approveChange(let id): try approve(id, signer, account)
     case .withdrawChange(let id): try withdrawMotion(id, signer, account)
+    case .declareVersion(let version): try declare(version, signer, account)
     // An envelope is queued and never run, and a body cannot hold one.
     case .sealed: throw Rejection(.badSeal)
     // The model has no swaps, links or shards.

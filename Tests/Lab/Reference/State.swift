@@ -201,6 +201,12 @@ package struct State: Sendable {
   /// When each voting key has named one, since its present day of naming began.
   var namings: [PublicKey: [Timestamp]] = [:]
   package var nextMotion: ChangeID = 1
+  /// UPGRADE-2: the last word of each identity key.
+  var declaredVersions: [PublicKey: ProtocolVersion] = [:]
+  /// UPGRADE-3: since the end of this block, the decided upgrade has been due without a break.
+  var upgradeDueSince: Height?
+  /// VOTE-1: what has lapsed at the start of the open block, which reports it at its end.
+  var lapsed: [ChangeOutcome] = []
   /// AUCTION-1: no volatility auction begins before this time.
   package var cooldowns: [InstrumentID: Timestamp] = [:]
   /// OUTFLOW-1: what was used of the shared allowance after the last withdrawal that did not wait, and when that was.

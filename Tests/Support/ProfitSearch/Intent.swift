@@ -195,6 +195,7 @@ struct Intent {
     case .proposeChange: return send(.proposeChange(.parameter(ParameterValue(.outageMostPpm, 0))))
     case .approveChange: return send(.approveChange(1))
     case .withdrawChange: return send(.withdrawChange(1))
+    case .declareVersion: return send(.declareVersion(newestProtocolVersion + 1))
     case .standby: return send(.standby(.rejoin))
     case .report: return send(.report(LatenessReport(committee: 0, late: [0])))
     case .reportEvidence:

@@ -29,6 +29,7 @@ struct ChangeEffect {
     case .data(let key, let data): return seated(key)?.data == data
     case .operatorKey(let key, let identity): return roster.member(identity).map { $0.operatorKey == key }
     case .upgrade(let upgrade): return parameters.map { $0.protocolVersion >= upgrade.version }
+    case .timedUpgrade(let upgrade): return parameters.map { $0.protocolVersion >= upgrade.version }
     case .parameter(let new):
       return parameters?.parameters.first { $0.name == new.parameter.name }.map { $0.value == new.value }
     case .market, .attestationKey: return nil
@@ -42,6 +43,7 @@ struct ChangeEffect {
     if case .upgrade = change {
       return "It was withdrawn, had no quorum in the first half of its blocks, or a later upgrade has replaced it."
     }
+    if case .timedUpgrade = change { return "It was withdrawn, or a later upgrade has replaced it." }
     return "It was withdrawn, has lapsed, or a later change has replaced it."
   }
 }

@@ -50,7 +50,12 @@ struct ChangeReview {
     case .operatorKey(let key, let identity):
       return set.objections(toOperatorKey: key, of: identity)
     case .upgrade(let upgrade):
-      return UpgradeReview(upgrade, roster: roster, blockTime: await blockTime()).objections(isProposal: isProposal)
+      let status = try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
+      return UpgradeReview(upgrade, roster: roster, scheduled: status.upgrade?.from, blockTime: await blockTime())
+        .objections(isProposal: isProposal)
+    case .timedUpgrade(let upgrade):
+      return TimedUpgradeReview(upgrade, roster: roster, now: await time(of: roster.height))
+        .objections(isProposal: isProposal)
     case .market(.role(let role, let key)):
       return role == .riskManager && key == .zero ? Objections() : set.objections(toRoleKey: key)
     case .parameter(let new):

@@ -34,7 +34,8 @@ struct ProposalForecast: Encodable {
     case .replace(let key, let new):
       future.remove(key)
       joiner = new.name
-    case .replaceKey, .replaceKeyAndAddress, .address, .data, .upgrade, .parameter, .market, .operatorKey,
+    case .replaceKey, .replaceKeyAndAddress, .address, .data, .upgrade, .timedUpgrade, .parameter, .market,
+      .operatorKey,
       .attestationKey:
       break
     }

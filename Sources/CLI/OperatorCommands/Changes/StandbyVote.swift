@@ -1,4 +1,4 @@
-// Sends a nomination, a dismissal or a declaration of readiness, unless the chain already shows it. The chain would reject such a
+// Sends a nomination, a dismissal, the withdrawal of either, or a declaration of readiness, unless the chain already shows it. The chain would reject such a
 // repetition, but the sender has what they wanted, so that is no failure.
 
 import APIModel
@@ -58,6 +58,11 @@ struct StandbyVote {
       guard canVote, let found = try await record(of: key, atLeast: roster.height), found.dismissers.contains(signer)
       else { return nil }
       return "You have already voted to dismiss \(printable(found.validator.name)), which needs a quorum."
+    case .withdrawVote(let key):
+      guard canVote, let found = try await record(of: key, atLeast: roster.height), !found.nominators.contains(signer),
+        !found.dismissers.contains(signer)
+      else { return nil }
+      return "You have no vote on \(printable(found.validator.name)) to withdraw."
     case .rejoin:
       guard let found = try await record(of: signer, atLeast: roster.height), found.readySince != nil else {
         return nil

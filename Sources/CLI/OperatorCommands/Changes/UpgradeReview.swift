@@ -6,15 +6,19 @@ import Primitives
 
 struct UpgradeReview {
   /// Less than this is too short for operators to read a proposal and sign.
-  private static let approvalTimeMin: Instant = Duration64.minute
-  private static let waitMax: Instant = 365 * Duration64.day
+  static let approvalTimeMin: Instant = Duration64.minute
+  static let waitMax: Instant = 365 * Duration64.day
 
   private let upgrade: Upgrade
   private let roster: Roster
+  private let scheduled: Height?
   private let blockTime: Instant?
 
-  /// - Parameter blockTime: The mean time between the latest blocks.
-  init(_ upgrade: Upgrade, roster: Roster, blockTime: Instant?) {
+  /// - Parameters:
+  ///   - scheduled: The activation block of an upgrade that is approved already.
+  ///   - blockTime: The mean time between the latest blocks.
+  init(_ upgrade: Upgrade, roster: Roster, scheduled: Height?, blockTime: Instant?) {
+    self.scheduled = scheduled
     self.upgrade = upgrade
     self.roster = roster
     self.blockTime = blockTime
@@ -42,15 +46,16 @@ struct UpgradeReview {
       "at the present pace block \(upgrade.from) is more than a year away; --from is a height, not a time")
   }
 
-  /// They may still install the release in time.
+  /// UPGRADE-4. The node refuses this too, unless it is of an earlier release.
   private var readiness: Objections {
-    let outdated = roster.seated.filter { ($0.newestVersion ?? .max) < upgrade.version }
+    let outdated = roster.seated.filter { $0.newestVersion ?? 0 < upgrade.version }
     guard roster.seated.count - outdated.count < roster.quorum else { return Objections() }
-    return .warning(
+    let danger = """
+      the nodes of \(outdated.map(\.name).joined(separator: ", ")) are not known to run version \(upgrade.version), so the \
+      chain would stall at block \(upgrade.from), which traffic can bring forward; install the release first
       """
-      the nodes of \(outdated.map(\.name).joined(separator: ", ")) cannot run version \(upgrade.version), so the chain \
-      stalls at block \(upgrade.from) unless they get a newer release
-      """)
+    let postpones = scheduled.map { $0 < upgrade.from } ?? false
+    return postpones ? .warning(danger) : .refusal(danger)
   }
 
   private func time(for blocks: Height) -> Instant? {

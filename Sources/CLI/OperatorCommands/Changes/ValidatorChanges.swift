@@ -1,4 +1,4 @@
-// `novation validator propose|approve|withdraw|retire|rotate-key`: how operators change who decides (rules V1 to V8, CHANGE-1).
+// `novation validator propose|approve|retire|rotate-key`: how operators change who decides (rules V1 to V8, CHANGE-1).
 
 import APIModel
 import ArgumentParser
@@ -141,25 +141,6 @@ extension ValidatorCommand {
           .data(options.key(of: validator, in: document), about.data(over: present)), document)
       }
     }
-
-    struct Upgrade: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(
-        commandName: "upgrade", abstract: "Schedule a protocol upgrade at a block height.",
-        discussion: """
-          Every node must run a release that supports the new version by that height; `novation validator list` \
-          shows which do. The upgrade must be approved while at least half of the blocks from proposal to \
-          activation remain. An upgrade approved later replaces it.
-          """)
-      @Argument(help: "The next protocol version.") var version: UInt32
-      @Option(name: .customLong("from"), help: "Activation height: the first block under the new version.") var height:
-        UInt64
-      @OptionGroup var options: ProposalOptions
-
-      func run() async throws {
-        let upgrade = Governance.Upgrade(version: version, from: height)
-        try await options.propose(.upgrade(upgrade), try await options.validators())
-      }
-    }
   }
 
   struct Approve: AsyncParsableCommand {
@@ -189,20 +170,6 @@ extension ValidatorCommand {
       try await step.waitUntilSafe()
       try await step.vote(wait: waiting.wait)
     }
-  }
-
-  struct Withdraw: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "withdraw", abstract: "Withdraw a change that this validator has proposed.",
-      discussion:
-        """
-        A change can be withdrawn until its resharing starts, which is usually with its last approval, and an \
-        upgrade until it activates. After that, propose another change to undo it.
-        """)
-    @Argument(help: "Change number.") var change: UInt64
-    @OptionGroup var signing: OperatorSigningOptions
-
-    func run() async throws { try await ChangeStep.withdrawal(of: change, signing: signing).send() }
   }
 
   struct Retire: AsyncParsableCommand {

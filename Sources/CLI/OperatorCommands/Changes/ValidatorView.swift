@@ -68,7 +68,7 @@ enum ValidatorView {
       ])
     }
     let set = facts(document).render(style: style) + "\n" + table.render(style: style) + standbys(document, style)
-    return concentration(document, style) + set + ChangeListView.render(document, style)
+    return concentration(document, style) + set + standbyVotes(document) + ChangeListView.render(document, style)
   }
 
   /// SHARE-6.
@@ -105,6 +105,18 @@ enum ValidatorView {
       standby.restriction.map { printable("\(standby.name): \($0)") + "\n" }
     }
     return "\n" + table.render(style: style) + restrictions.joined()
+  }
+
+  /// VOTE-1
+  private static func standbyVotes(_ document: ValidatorsDocument) -> String {
+    let lines = (document.standbyVotes ?? []).map { vote in
+      let open =
+        "has \(vote.approvals.count) of \(document.quorum) votes (\(vote.approvals.joined(separator: ", ")))"
+        + (vote.lapsesAt.map { ", and lapses at \($0)" } ?? "")
+      let standing = vote.height.map { "lapsed in block \($0), without a quorum" } ?? open
+      return printable("The \(vote.kind) of \(vote.name) \(standing).") + "\n"
+    }
+    return lines.isEmpty ? "" : "\n" + lines.joined()
   }
 
   private static func facts(_ document: ValidatorsDocument) -> Facts {

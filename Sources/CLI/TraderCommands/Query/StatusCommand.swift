@@ -75,6 +75,9 @@ enum StatusView {
   }
 
   private static func version(_ status: StatusDocument) -> String {
+    if let next = status.timedUpgrade {
+      return "version \(status.protocolVersion); the upgrade to \(next.version) waits for \(printable(next.waitsFor))"
+    }
     guard let next = status.upgrade else { return "version \(status.protocolVersion)" }
     return "version \(status.protocolVersion), upgrading to \(next.version) at block \(next.from)"
   }

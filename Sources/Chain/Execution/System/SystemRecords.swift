@@ -29,6 +29,7 @@ public struct KeyScheduleRecord: TableRecord {
 
 extension KeySchedule.Supplement: TableRecord {}
 extension HandoverRecord: TableRecord {}
+extension CeremonyPace: TableRecord {}
 extension ActivatedSuccession: TableRecord {}
 
 /// The generation of the key that a succession introduced, from 1.

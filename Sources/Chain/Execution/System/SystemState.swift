@@ -28,12 +28,14 @@ public struct SystemTables: StateTables {
   /// Table 133.
   public var refusals: SeatRefusals = SeatRefusals()
   var silence: Table<SystemKey, SilenceRecord> = Table(id: TableID(134), limit: 1, since: 6)
+  var pace: Table<SystemKey, CeremonyPace> = Table(id: TableID(164), limit: 1, since: 7)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
       visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
-      visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals), visitor.list(&silence)
+      visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals), visitor.list(&silence),
+      visitor.list(&pace)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -90,7 +92,8 @@ public struct SystemState: Sendable {
     }
     keys.restore(
       record.schedule, supplement: tables.keySupplement[SystemKey()] ?? KeySchedule.Supplement(),
-      successions: successions, handover: tables.handover[SystemKey()] ?? HandoverRecord())
+      successions: successions, handover: tables.handover[SystemKey()] ?? HandoverRecord(),
+      pace: tables.pace[SystemKey()])
     guard let since = record.schedule.running?.since, since < top else { return }
     var next: UInt32 = 0
     for height in (since + 1)...top {
@@ -233,7 +236,17 @@ public struct SystemState: Sendable {
     if keys.handoverRecord != tables.handover[SystemKey()] ?? HandoverRecord() {
       tables.handover.put(keys.handoverRecord, for: SystemKey())
     }
+    storePace()
     return steps
+  }
+
+  private mutating func storePace() {
+    guard keys.pace != tables.pace[SystemKey()] else { return }
+    if let pace = keys.pace {
+      tables.pace.put(pace, for: SystemKey())
+    } else {
+      tables.pace.remove(SystemKey())
+    }
   }
 
   /// Writes nothing under version 1 rules, where the supplement keeps its initial value and no key is replaced.
@@ -279,6 +292,7 @@ extension KeyScheduleTerms {
       time: time, minimumEpoch: rules.epochsHaveMinimumLength ? epoch.multiplied(by: Duration64.second) ?? .max : nil,
       rekeyAfter: rules.replacesLostGroupKey ? rekey.multiplied(by: Duration64.second) ?? .max : nil,
       dealsFromRepairedShares: rules.dealsFromRepairedShares)
+    minimumPhase = rules.keyGenerationHasMinimumTime ? minimumEpoch.map(CeremonyPace.minimumTime) : nil
   }
 }
 

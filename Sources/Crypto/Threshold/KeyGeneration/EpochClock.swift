@@ -15,6 +15,8 @@ public struct KeyScheduleTerms: Hashable, Sendable {
   public var dealsFromRepairedShares: Bool
   /// CHANGE-2: with these, a change of the committee begins at once instead of with an epoch.
   public var handover: HandoverTerms?
+  /// TSS-14: the minimum time of a phase of any other key generation, in nanoseconds.
+  public var minimumPhase: Int64?
 
   public init(
     time: Timestamp = 0, minimumEpoch: Int64? = nil, rekeyAfter: Int64? = nil, dealsFromRepairedShares: Bool = false,
@@ -41,11 +43,15 @@ public struct EpochClock: Hashable, Sendable, WireCodable {
 
   public init() {}
 
-  /// Advances by the block at `height`, whose timestamp is `time`.
-  mutating func tick(height: Height, time: Timestamp, minimum: Int64, epochBlocks: UInt64) {
+  /// Advances by the block at `height`, whose timestamp is `time`. An epoch also waits for a resharing that was prolonged
+  /// (TSS-14).
+  mutating func tick(
+    height: Height, time: Timestamp, minimum: Int64, epochBlocks: UInt64, awaitsResharing: Bool = false
+  ) {
     if startedAt == nil || startsEpoch(height, epochBlocks: epochBlocks) { startedAt = time }
     guard height % epochBlocks == Self.decisionOffset(epochBlocks), let startedAt else { return }
-    isExtended = time < startedAt.saturatingAdding(minimum) && !Mutant.has(.epochIgnoresTime)
+    let isTooEarly = time < startedAt.saturatingAdding(minimum) && !Mutant.has(.epochIgnoresTime)
+    isExtended = isTooEarly || awaitsResharing
   }
 
   func startsEpoch(_ height: Height, epochBlocks: UInt64) -> Bool { !isExtended && height.isMultiple(of: epochBlocks) }

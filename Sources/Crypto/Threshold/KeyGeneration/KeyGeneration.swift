@@ -60,7 +60,7 @@ public struct KeyGeneration: Sendable {
   /// Height after which the present phase is over.
   public private(set) var deadline: Height
   /// Height after which all of it is over.
-  private let end: Height
+  private var end: Height
   /// Encryption keys by recipient; the list of those with one is fixed when dealing begins.
   private(set) var keys: [PointEncoding?]
   private(set) var accepted: [Accepted] = []
@@ -330,6 +330,12 @@ public struct KeyGeneration: Sendable {
       phase = isHeld ? .done(result) : .failed(.tooFewAlive)
     case .done, .failed: return
     }
+  }
+
+  /// TSS-14: gives the present phase more blocks, and takes none from the later ones.
+  mutating func prolongWindow(by blocks: UInt64) {
+    deadline = deadline.saturatingAdding(blocks)
+    end = end.saturatingAdding(blocks)
   }
 
   /// Ends the present phase, whoever is missing. For a caller that keeps its own deadlines instead of calling `endBlock`.

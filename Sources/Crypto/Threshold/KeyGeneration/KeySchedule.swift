@@ -121,6 +121,8 @@ public struct KeySchedule: Sendable {
   /// Every replacement of the group key, oldest first.
   public private(set) var successions: [ActivatedSuccession] = []
   public private(set) var handoverRecord: HandoverRecord = HandoverRecord()
+  /// Of `running`. Nil during a hand-over, which has its own waits, and where phases have no minimum time.
+  public private(set) var pace: CeremonyPace?
 
   /// The change of the committee that is under way, unless it waits for an epoch as before version 5.
   public var handover: Handover? { handoverRecord.current }
@@ -181,8 +183,11 @@ public struct KeySchedule: Sendable {
   ) -> [Step] {
     guard settings.isOn else { return [] }
     if let minimum = terms.minimumEpoch {
-      clock.tick(height: height, time: terms.time, minimum: minimum, epochBlocks: settings.epochBlocks)
+      clock.tick(
+        height: height, time: terms.time, minimum: minimum, epochBlocks: settings.epochBlocks,
+        awaitsResharing: pace?.hasProlonged == true)
     }
+    defer { updatePace(under: terms) }
     if terms.dealsFromRepairedShares, repairedSharesDealFrom == nil { repairedSharesDealFrom = height }
     var steps: [Step] = []
     let formerKey: PublicKey? = active?.groupKey
@@ -209,11 +214,29 @@ public struct KeySchedule: Sendable {
 
   private mutating func endBlockOfCeremony(_ height: Height, _ terms: KeyScheduleTerms) {
     guard var ceremony = running.take() else { return }
+    if let minimum = terms.minimumPhase, mayProlongWindow(at: height) {
+      pace?.prolong(&ceremony, at: height, time: terms.time, minimum: minimum)
+    }
     if handover == nil { ceremony.endBlock(height) }
     handoverRecord.current?.advance(&ceremony, to: height, terms)
     running = ceremony
     guard handover?.wasTooHasty(for: ceremony) == true else { return }
     startHandover(Handover(startingAt: height, time: terms.time, awaitsEveryDealer: true), at: height)
+  }
+
+  /// A resharing must be over before its epoch is (TSS-10). An epoch whose end is fixed has had its minimum time.
+  private func mayProlongWindow(at height: Height) -> Bool {
+    active == nil || replacement.isUnderWay || blocksToNextEpoch(after: height) == nil
+  }
+
+  /// Last of a block. A pace that exists is kept to the end of its key generation, because a restart needs it.
+  private mutating func updatePace(under terms: KeyScheduleTerms) {
+    guard let running, handover == nil else { return pace = nil }
+    if pace?.start == runningSince {
+      pace?.follow(running, at: terms.time)
+    } else {
+      pace = terms.minimumPhase ?? 0 > 0 ? CeremonyPace(of: running, start: runningSince, at: terms.time) : nil
+    }
   }
 
   /// Begins the resharing that is due in this block, if any. `formerKey` is the group key before the block.
@@ -475,8 +498,9 @@ public struct KeySchedule: Sendable {
   /// messages and `replayEnd` of all blocks after `runningSince`.
   public mutating func restore(
     _ record: Record, supplement: Supplement = Supplement(), successions: [ActivatedSuccession] = [],
-    handover: HandoverRecord = HandoverRecord()
+    handover: HandoverRecord = HandoverRecord(), pace: CeremonyPace? = nil
   ) {
+    self.pace = pace
     handoverRecord = handover
     clock = supplement.clock
     replacement = supplement.replacement
@@ -497,6 +521,7 @@ public struct KeySchedule: Sendable {
   /// After `restore`: ends a past block for the key generation under way. Everything else has already seen that block.
   public mutating func replayEnd(of height: Height) {
     guard var ceremony = running.take() else { return }
+    pace?.replay(&ceremony, at: height)
     if let handover { handover.replay(&ceremony, at: height) } else { ceremony.endBlock(height) }
     running = ceremony
   }

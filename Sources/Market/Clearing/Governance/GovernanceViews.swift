@@ -24,6 +24,10 @@ extension ClearingHouse {
   public var validatorsAfterNextChange: [Validator]? { market.rulebook.governance.validatorsAfterNextChange }
   /// CHANGE-6: what became of the latest changes of the validators, oldest first.
   public var changeOutcomes: [ChangeOutcome] { market.rulebook.governance.changes.outcomes.all }
+  /// VOTE-1: when an open vote lapses; nil if it is not open, or the rules let it stay open.
+  public func deadline(of vote: OpenVote) -> Timestamp? { market.rulebook.governance.deadlines[vote] }
+  /// VOTE-1: the latest nominations and dismissals that have lapsed, oldest first.
+  public var lapsedVotes: [(vote: OpenVote, outcome: LapsedVote)] { market.rulebook.governance.deadlines.lapsed }
   /// Who is decided to become a validator, or stands by to take one's place.
   public var expectedValidators: [PublicKey] { market.rulebook.governance.expectedValidators }
 
@@ -88,11 +92,20 @@ extension ClearingHouse {
     let height: Height = market.height
     return market.rulebook.governance.version(after: height)
   }
-  /// V13: the upgrade that is decided and not in force yet.
-  public var upgrade: Upgrade? { market.rulebook.governance.changes.upgrade }
+  /// V13: the upgrade that is decided and not in force yet, once its activation block is known.
+  public var upgrade: Upgrade? { market.rulebook.governance.upgrade }
+  /// UPGRADE-1: the upgrade that is decided for a time and not in force yet.
+  public var timedUpgrade: TimedUpgrade? { market.rulebook.governance.changes.timedUpgrade }
+  /// The version that every node needs now or soon: that of the decided upgrade, or else the one in force.
+  public var neededProtocolVersion: ProtocolVersion { timedUpgrade?.version ?? upgrade?.version ?? protocolVersion }
   /// The versions after 1 that this chain has run, oldest first.
   public var activations: [(version: ProtocolVersion, record: ActivationRecord)] {
     market.rulebook.governance.protocolState.activations
+  }
+
+  /// UPGRADE-2: the newest version that a validator has said it runs. Without its word, the version in force.
+  public func declaredVersion(of identity: PublicKey) -> ProtocolVersion {
+    market.rulebook.governance.declaredVersion(of: identity)
   }
 
   /// V14: what a program cannot follow that runs `newest` at most, in force or to come.

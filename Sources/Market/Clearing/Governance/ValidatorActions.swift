@@ -57,6 +57,13 @@ enum ValidatorActions {
     do { try market.rulebook.governance.withdraw(id, by: sender) } catch { throw Rejection(governance: error) }
   }
 
+  static func declare(
+    _ version: ProtocolVersion, _ signer: PublicKey, _ account: AccountIndex, in market: inout MarketState
+  ) throws(Rejection) {
+    let sender = sender(signer, account, in: market)
+    do { try market.rulebook.governance.declare(version, by: sender) } catch { throw Rejection(governance: error) }
+  }
+
   /// Governance counts the votes for a market change, but cannot read it.
   private static func checkMarketChange(
     _ change: ValidatorChange?, _ signer: PublicKey, _ account: AccountIndex, custody: Custody, in market: MarketState

@@ -87,6 +87,7 @@ extension ClearingHouse {
     case .approveChange(let id): try ValidatorActions.approve(id, signer, account, custody: custody, in: &market)
     case .withdrawChange(let id): try ValidatorActions.withdraw(id, signer, account, in: &market)
     case .standby(let step): try ValidatorActions.standby(step, signer, account, in: &market)
+    case .declareVersion(let version): try ValidatorActions.declare(version, signer, account, in: &market)
     case .report(let report): try ValidatorActions.reportLateness(report, signer, account, in: &market)
     case .reportEvidence(let report): try ValidatorActions.reportEvidence(report, in: &market)
     case .postBond(let amount): try ValidatorActions.postBond(amount, signer, account, defaults: defaults, in: &market)

@@ -306,7 +306,10 @@ public enum Action: Hashable, Sendable {
   /// Validators only, for themselves (V1). Indirect: several times as large as any other, which would make all as large.
   indirect case proposeChange(ValidatorChange)
   case approveChange(ChangeID)
+  /// By its proposer the whole change (V5), and by another validator its approval (VOTE-2).
   case withdrawChange(ChangeID)
+  /// A validator's identity key only: the newest protocol version that its node runs (UPGRADE-2).
+  case declareVersion(ProtocolVersion)
   /// Who may take a validator's place (H7, H8).
   case standby(StandbyStep)
   /// Validators only, for themselves (H4).
@@ -352,7 +355,7 @@ public enum Action: Hashable, Sendable {
     case .amend, .withdraw, .transfer, .bid, .backstop, .fund, .createCombo, .negotiate, .delegate,
       .proposeChange, .approveChange, .withdrawChange, .standby, .report, .trigger, .linked, .postBond, .releaseBond,
       .reportEvidence, .openSubAccount, .transferPositions, .acceptPositions,
-      .setMarginMode, .sealed:
+      .setMarginMode, .sealed, .declareVersion:
       .rest
     case .cancel, .deposit, .closeWithdrawal, .observe, .list, .setState, .protect, .lease, .revoke, .cancelWithdrawal,
       .attest, .setListingRule, .measure:

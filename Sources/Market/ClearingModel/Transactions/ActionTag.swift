@@ -148,6 +148,8 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   ///   the trigger's level as `optional<price>`. With a price and no level, use `amend` or `amendToTotal` (AMEND-2)
   /// - Scope: trade
   case amendNamed = 232
+  /// - Scope: operator
+  case declareVersion = 233
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -164,7 +166,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
     case .revokeAndCancel: 4
     case .measure: 4
     case .amendToTotal: 6
-    case .amendNamed: 7
+    case .amendNamed, .declareVersion: 7
     }
   }
 }
@@ -197,6 +199,7 @@ extension Action {
     case .withdrawChange: .withdrawChange
     case .standby: .standby
     case .report: .report
+    case .declareVersion: .declareVersion
     case .trigger: .trigger
     case .linked: .linked
     case .postBond: .postBond

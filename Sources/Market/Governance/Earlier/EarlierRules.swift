@@ -2,12 +2,18 @@
 //
 // Versions 1 to 4 changed the validators once an epoch, with all approved changes together, and kept no outcomes. They
 // healed the set with the first ready standby, whoever operated it. Before version 3, evidence windows and jail terms were
-// counted in blocks only, and before version 4 their minimum times ran on during an outage.
+// counted in blocks only, and before version 4 their minimum times ran on during an outage. Before version 7, an upgrade
+// named a block, and a vote stayed open for ever.
 
 import Ledger
 import Primitives
 
 enum EarlierRules {
+  /// V11 before version 7: an upgrade names its activation block.
+  static func namesLaterBlock(_ change: ValidatorChange, than height: Height) -> Bool {
+    change.upgrade.map { $0.from > height } ?? false
+  }
+
   /// V6 before version 5: when an epoch begins, key generation begins for all approved changes, in the order of proposing and as
   /// far as each fits.
   static func schedule(_ changes: inout ChangeQueue, for committee: Members, at height: Height) {

@@ -139,6 +139,8 @@ public enum StandbyStep: Hashable, Sendable, WireCodable {
   case dismiss(PublicKey)
   /// The signer stands by, and is ready to take a place (H8).
   case rejoin
+  /// Validators only: takes back the signer's nomination or dismissal of this one, while that lacks a quorum (VOTE-2).
+  case withdrawVote(PublicKey)
 
   public func encode(to writer: inout WireWriter) {
     switch self {
@@ -149,6 +151,9 @@ public enum StandbyStep: Hashable, Sendable, WireCodable {
       writer.write(UInt8(1))
       writer.write(key)
     case .rejoin: writer.write(UInt8(2))
+    case .withdrawVote(let key):
+      writer.write(UInt8(3))
+      writer.write(key)
     }
   }
 
@@ -157,6 +162,9 @@ public enum StandbyStep: Hashable, Sendable, WireCodable {
     case 0: self = .nominate(try Validator(from: &reader))
     case 1: self = .dismiss(try reader.readBytes32())
     case 2: self = .rejoin
+    case 3:
+      try reader.require(version: 7)
+      self = .withdrawVote(try reader.readBytes32())
     default: throw reader.invalid("standby action")
     }
   }

@@ -36,6 +36,16 @@ public struct StandbyPool: StateTables {
       .map(\.validator)
   }
 
+  /// VOTE-1: the nominations and dismissals that lack a quorum, in no particular order.
+  var openVotes: [OpenVote] {
+    var found: [OpenVote] = []
+    records.forEach { owner, _, record in
+      if record.approvedAt == nil { found.append(.nomination(owner.key)) }
+      if !record.dismissers.isEmpty { found.append(.dismissal(owner.key)) }
+    }
+    return found
+  }
+
   // MARK: Actions
 
   /// H7
@@ -106,6 +116,18 @@ public struct StandbyPool: StateTables {
     }
   }
 
+  /// VOTE-2. A nomination ends with its first nominator's vote, as a change does with its proposer's.
+  mutating func withdrawVote(on key: PublicKey, by sender: ActionSender, of voters: Members) throws(GovernanceError) {
+    _ = try voters.authorize(sender)
+    guard let before = self[key] else { throw .unknownStandby }
+    if before.approvedAt == nil, before.nominators.first == sender.key { return dropNomination(of: key) }
+    var record = before
+    record.dismissers.removeAll { $0 == sender.key }
+    if record.approvedAt == nil { record.nominators.removeAll { $0 == sender.key } }
+    guard record != before else { throw record.nominators.contains(sender.key) ? .standbyDecided : .notAuthorized }
+    records.put(record, for: HealthKey(key))
+  }
+
   /// H8, H9
   mutating func rejoin(_ sender: ActionSender, isJailed: Bool, at height: Height) throws(GovernanceError) {
     guard sender.isOwner else { throw .notAuthorized }
@@ -119,6 +141,10 @@ public struct StandbyPool: StateTables {
   }
 
   // MARK: Steps
+
+  mutating func dropNomination(of key: PublicKey) { records.remove(HealthKey(key)) }
+
+  mutating func dropDismissal(of key: PublicKey) { records.update(HealthKey(key)) { $0.dismissers = [] } }
 
   /// H9: an epoch ends.
   mutating func rest() {

@@ -86,13 +86,16 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
   case keyJailed
   /// The new set needed the member with this identity key, which has said that it could not vote (CHANGE-9).
   case cannotVote(PublicKey, VotingObstacle)
+  /// It did not find a quorum in time (VOTE-1).
+  case lapsed
 
   /// The members of the new set that it blames.
   public var absentees: [PublicKey] {
     switch self {
     case .absent(let keys): keys
     case .cannotVote(let key, _): [key]
-    case .tooFewDealings, .resharingFailed, .withdrawn, .superseded, .proposerLeft, .noLongerFits, .keyJailed: []
+    case .tooFewDealings, .resharingFailed, .withdrawn, .superseded, .proposerLeft, .noLongerFits, .keyJailed, .lapsed:
+      []
     }
   }
 
@@ -114,6 +117,7 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
       writer.write(UInt8(8))
       writer.write(key)
       writer.write(obstacle)
+    case .lapsed: writer.write(UInt8(9))
     }
   }
 
@@ -130,6 +134,9 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
     case 8:
       try reader.require(version: 6)
       self = .cannotVote(try reader.readBytes32(), try VotingObstacle(from: &reader))
+    case 9:
+      try reader.require(version: 7)
+      self = .lapsed
     default: throw reader.invalid("failure of a change")
     }
   }

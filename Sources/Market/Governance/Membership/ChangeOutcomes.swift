@@ -30,10 +30,10 @@ public struct ChangeOutcomes: StateTables {
     hasNews = false
   }
 
-  /// Only changes of the committee have outcomes.
+  /// Changes of the committee have outcomes, and others only if they lapse.
   mutating func note(_ state: ChangeOutcome.State, of id: ChangeID, _ record: ChangeRecord) {
     guard rules.includes(records.since) else { return }
-    guard let openBlock, record.change.isOfCommittee else { return }
+    guard let openBlock, record.change.isOfCommittee || state == .dropped(.lapsed) else { return }
     let outcome = ChangeOutcome(
       id, record.change, cause: record.cause, wasApproved: record.approvedAt != nil, state: state, at: openBlock)
     records.put(outcome, for: ChangeKey(id))

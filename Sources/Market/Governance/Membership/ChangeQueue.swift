@@ -65,8 +65,13 @@ public struct ChangeQueue: StateTables {
     return found.sorted { $0.id < $1.id }
   }
 
-  /// V13: the upgrade that is decided and not in force yet.
-  public var upgrade: Upgrade? {
+  /// V13: the upgrade that is decided and not in force yet, if it names a time.
+  public var timedUpgrade: TimedUpgrade? {
+    all.lazy.filter { $0.record.approvedAt != nil }.compactMap(\.record.change.timedUpgrade).first
+  }
+
+  /// The same, if it names a block.
+  var upgrade: Upgrade? {
     for (_, record) in all where record.approvedAt != nil {
       if let upgrade = record.change.upgrade { return upgrade }
     }
@@ -106,6 +111,13 @@ public struct ChangeQueue: StateTables {
     return nil
   }
 
+  /// The committee once the change that shares are being made for is in force.
+  func afterScheduled(_ validators: [Validator]) -> [Validator] {
+    var after = validators
+    for (_, record) in all where record.scheduledAt != nil { _ = after.take(record.change) }
+    return after
+  }
+
   var isAnyScheduled: Bool { !isEmpty && all.contains { $0.record.scheduledAt != nil } }
 
   // MARK: Actions
@@ -142,13 +154,29 @@ public struct ChangeQueue: StateTables {
     noteApproval(of: id, by: voters, at: context.height)
   }
 
-  /// V5
-  mutating func withdraw(_ id: ChangeID, by sender: ActionSender, of voters: Members) throws(GovernanceError) {
+  /// V5, VOTE-2: the proposer withdraws the whole change, and any other validator its own approval.
+  mutating func withdraw(
+    _ id: ChangeID, by sender: ActionSender, of voters: Members, under rules: ProtocolRules
+  ) throws(GovernanceError) {
     _ = try voters.authorize(sender)
     guard let record = self[id] else { throw .unknownChange }
-    guard record.cause == .proposal, record.proposer == sender.key else { throw .notAuthorized }
+    guard record.cause == .proposal else { throw .notAuthorized }
+    guard record.proposer == sender.key else {
+      return try withdrawApproval(of: id, record, by: sender.key, under: rules)
+    }
     guard record.scheduledAt == nil else { throw .changeClosed }
     drop(id, because: .withdrawn)
+  }
+
+  /// A decision stands, because others have begun to act on it.
+  private mutating func withdrawApproval(
+    of id: ChangeID, _ record: ChangeRecord, by voter: PublicKey, under rules: ProtocolRules
+  ) throws(GovernanceError) {
+    guard rules.withdrawsApprovals else { throw .notAuthorized }
+    guard record.approvals.contains(voter) else { throw .notAuthorized }
+    guard record.approvedAt == nil else { throw .changeClosed }
+    if Mutant.has(.withdrawnApprovalCounts) { return }
+    records.update(ChangeKey(id)) { $0.approvals.removeAll { $0 == voter } }
   }
 
   /// A removal or addition that a rule of the book asks for, not a validator: approved from the start. False where it does
@@ -203,7 +231,7 @@ public struct ChangeQueue: StateTables {
         // V5
         case .remove(let leaver), .replace(let leaver, _): earlier.change.subject == leaver
         // V13
-        case .upgrade: earlier.change.upgrade != nil
+        case .upgrade, .timedUpgrade: earlier.change.targetVersion != nil
         // VER-8
         case .parameter(let new): earlier.change.parameter == new.parameter
         default: false
@@ -217,8 +245,9 @@ public struct ChangeQueue: StateTables {
     _ change: ValidatorChange, as id: ChangeID, under constraints: ChangeConstraints, in context: GovernanceContext
   ) throws(GovernanceError) {
     // V11
-    if let upgrade = change.upgrade {
-      guard upgrade.follows(constraints.version), upgrade.from > context.height else { throw .badUpgrade }
+    if let version = change.targetVersion {
+      let rules = ProtocolRules(version: constraints.version)
+      guard version == rules.version &+ 1, Self.isAhead(change, under: rules, in: context) else { throw .badUpgrade }
       return
     }
     if case .parameter(let new) = change {
@@ -257,6 +286,14 @@ public struct ChangeQueue: StateTables {
       if before.take(record.change) != nil, isJudged { throw .validatorConflict }
     }
     if !isJudged, let error = before.take(change) { throw error }
+  }
+
+  /// UPGRADE-1: whether an upgrade names a time that is still to come. A trader could bring a height forward by making blocks.
+  private static func isAhead(_ change: ValidatorChange, under rules: ProtocolRules, in context: GovernanceContext)
+    -> Bool
+  {
+    guard rules.schedulesUpgradesByTime else { return EarlierRules.namesLaterBlock(change, than: context.height) }
+    return change.timedUpgrade.map { $0.time > context.time } ?? false
   }
 
   // MARK: Steps

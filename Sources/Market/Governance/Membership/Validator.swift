@@ -94,12 +94,14 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case replaceKeyAndAddress(PublicKey, by: PublicKey, host: String, port: UInt16)
   /// ATTEST-1, ATTEST-3: the key that attests for the proposer, or nil to revoke it. It needs no approval.
   case attestationKey(PublicKey?)
+  /// UPGRADE-1: takes the place of `upgrade` from version 7 on.
+  case timedUpgrade(TimedUpgrade)
 
   /// Whether it changes the validators, and so takes effect through the key schedule.
   public var isOfCommittee: Bool {
     switch self {
     case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data: true
-    case .upgrade, .parameter, .market, .operatorKey, .attestationKey: false
+    case .upgrade, .timedUpgrade, .parameter, .market, .operatorKey, .attestationKey: false
     }
   }
 
@@ -109,10 +111,15 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
 
   var upgrade: Upgrade? { if case .upgrade(let upgrade) = self { upgrade } else { nil } }
 
+  var timedUpgrade: TimedUpgrade? { if case .timedUpgrade(let upgrade) = self { upgrade } else { nil } }
+
+  /// The version to which an upgrade of either kind leads; nil for any other change.
+  public var targetVersion: ProtocolVersion? { upgrade?.version ?? timedUpgrade?.version }
+
   /// The present validator that it is about; nil for a new one.
   public var subject: PublicKey? {
     switch self {
-    case .add, .upgrade, .parameter, .market, .operatorKey, .attestationKey: nil
+    case .add, .upgrade, .timedUpgrade, .parameter, .market, .operatorKey, .attestationKey: nil
     case .remove(let key), .replace(let key, _), .replaceKey(let key, _), .replaceKeyAndAddress(let key, _, _, _),
       .address(let key, _, _), .data(let key, _):
       key
@@ -193,6 +200,9 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case .attestationKey(let key):
       writer.write(UInt8(11))
       writer.write(key)
+    case .timedUpgrade(let upgrade):
+      writer.write(UInt8(12))
+      writer.write(upgrade)
     }
   }
 
@@ -222,6 +232,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case 11:
       try reader.require(version: 5)
       self = .attestationKey(try reader.readOptional())
+    case 12: self = .timedUpgrade(try TimedUpgrade(from: &reader))
     default: throw reader.invalid("validator change")
     }
   }

@@ -52,7 +52,8 @@ extension [Validator] {
       guard data.isWithinBounds else { return .badTerms }
       self[place].data = data
     // It leaves them as they are.
-    case (.upgrade, _), (.parameter, _), (.market, _), (.operatorKey, _), (.attestationKey, _): break
+    case (.upgrade, _), (.timedUpgrade, _), (.parameter, _), (.market, _), (.operatorKey, _), (.attestationKey, _):
+      break
     case (_, nil): return .unknownValidator
     }
     return nil

@@ -44,11 +44,11 @@ public struct ProtocolState: StateTables {
   }
 
   /// The version in force, or else the decided upgrade, if it is later than `newest` (V14).
-  func upgrade(beyond newest: ProtocolVersion, in changes: ChangeQueue) -> Upgrade? {
+  func upgrade(beyond newest: ProtocolVersion, decided: Upgrade?) -> Upgrade? {
     if let record = versionRecord, record.version > newest {
       return Upgrade(version: record.version, from: record.since)
     }
-    return changes.upgrade.flatMap { $0.version > newest ? $0 : nil }
+    return decided.flatMap { $0.version > newest ? $0 : nil }
   }
 
   /// The present value. Before the migration has stored the parameter, the value that it will store.
@@ -71,17 +71,18 @@ public struct ProtocolState: StateTables {
   mutating func rebuild() { rules = ProtocolRules(version: versionRecord?.version ?? 1) }
 
   /// First of a block. True if the block activates another version.
-  mutating func stepVersion(_ changes: inout ChangeQueue, at height: Height) -> Bool {
+  mutating func stepVersion(to decided: Upgrade?, _ changes: inout ChangeQueue, at height: Height) -> Bool {
     guard !changes.isEmpty else { return false }
     let former: ProtocolRules = rules
-    if let upgrade = changes.upgrade, upgrade.from <= height {
+    if let upgrade = decided, upgrade.from <= height {
       tables.versions.put(VersionRecord(version: upgrade.version, since: height), for: SingletonKey())
       rules = ProtocolRules(version: upgrade.version)
     }
     for (id, record) in changes.all {
-      guard let upgrade = record.change.upgrade else { continue }
-      let isLate: Bool = record.approvedAt == nil && upgrade.lapse(proposedAt: record.proposedAt) <= height
-      if isLate || upgrade.version <= rules.version { changes.drop(id) }
+      guard let version = record.change.targetVersion else { continue }
+      let lapse: Height? = record.change.upgrade?.lapse(proposedAt: record.proposedAt)
+      let isLate: Bool = record.approvedAt == nil && lapse.map { $0 <= height } == true
+      if isLate || version <= rules.version { changes.drop(id) }
     }
     invariant((changes.upgrade?.version ?? .max) >= rules.version, "a downgrade is pending")
     return rules != former
@@ -112,9 +113,4 @@ public struct ProtocolState: StateTables {
       changes.drop(id)
     }
   }
-}
-
-extension Upgrade {
-  /// Whether it names the version after `present`. An upgrade can skip none (V11).
-  func follows(_ present: ProtocolVersion) -> Bool { version == present &+ 1 }
 }

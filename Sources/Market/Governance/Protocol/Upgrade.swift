@@ -8,13 +8,15 @@
 // V12  What is not approved while half of the blocks until then are to come lapses: whoever has to install something has at
 //      least the other half of the time for it.
 // V13  At most one is decided. What is approved later takes the place of what was approved before, so a quorum can put it off.
+//
+// Validators name the block only up to version 6. From then on they vote on a `TimedUpgrade`, and `UpgradeGate` names the block.
 
 public import Ledger
 public import Primitives
 public import Wire
 
 /// Another version of the protocol, from a block on.
-public struct Upgrade: Hashable, Sendable, WireCodable {
+public struct Upgrade: TableRecord, Hashable {
   public var version: ProtocolVersion
   /// The first block that follows it.
   public var from: Height

@@ -43,7 +43,8 @@ extension Trading {
     case .withdraw, .cancelWithdrawal:
       guard terms.scope.contains(.withdraw) else { throw Rejection(.notAuthorized) }
     case .deposit, .closeWithdrawal, .observe, .list, .setState, .bid, .backstop, .fund, .delegate, .revoke,
-      .proposeChange, .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence,
+      .proposeChange, .approveChange, .withdrawChange, .declareVersion, .standby, .report, .postBond, .releaseBond,
+      .reportEvidence,
       .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .measure,
       .sealed, .port:
       // These are for the account's own key alone.

@@ -52,12 +52,12 @@ extension NodeSetup {
     let (known, ahead) = (knownValidators(), knownUpgrade)
     let index = try validatorIndex(of: identity.publicKey, known)
     _ = try networkConfiguration(identity: identity, known)
-    if let ahead, ahead.isDue { throw NodeError(ahead.upgrade.haltReason(on: newestVersion)) }
+    if let ahead, ahead.isDue { throw NodeError(ahead.advice) }
     return NodeCheck(
       chainId: genesis.chain.hex, name: genesis.name, role: configuration.node.role.rawValue,
       index: index, validators: known.members.count, home: configuration.node.home,
       hasJournal: FileAccess.exists(NodeHome.journalPath(ledger: configuration.node.home + "/ledger")),
-      warning: ahead.map { NodeWarnings.outdated($0.upgrade, newest: newestVersion) })
+      warning: ahead?.advice)
   }
 
   /// Whether a damaged ledger is put aside and fetched from the peers.

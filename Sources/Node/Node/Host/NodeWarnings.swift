@@ -13,19 +13,21 @@ public enum NodeWarnings {
   /// On the host's loop, so it does not touch the disk.
   public static func all(_ replica: Replica, _ host: ReplicaHost, _ info: NodeInfo) -> [String] {
     let judgesClock = !replica.isBehind && chainAhead(replica, host) == nil
+    let activationStall = activationStall(replica, host)
     var warnings = [
       // First, because it causes several of the others.
       DiskWatch.stall?.warning,
       ignoredJump(host.clock.now.ignoredJump),
-      connections(
-        connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
-        isObserver: replica.index == nil, followsObserver: replica.followsObserver || replica.followsLaterPeers),
+      activationStall
+        ?? connections(
+          connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
+          isObserver: replica.index == nil, followsObserver: replica.followsObserver || replica.followsLaterPeers),
       unpublishedPort(replica, host),
       withheldVotes(replica, host),
       replica.index == nil ? replica.obstacleToVoting.map(declinedSeat) : nil,
       host.isStarted
         ? nil : "not active yet: waiting for the validators to confirm that no other instance is using this key",
-      replica.isBehind ? "catching up with the network" : stall(replica, host),
+      replica.isBehind ? "catching up with the network" : activationStall == nil ? stall(replica, host) : nil,
       replica.stateProgress?.needsGroupKey == true
         ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
@@ -39,11 +41,10 @@ public enum NodeWarnings {
       debts(replica.clearing.market.payoutDebts), slowBuild(network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
-        unready(
-          replica.members.enumerated().map { ($1.name, host.newestVersion(of: $0, own: replica.index)) }, for: upgrade,
-          quorum: replica.committee.quorum)
+        activationStall == nil ? unready(versions(replica, host), for: upgrade, quorum: replica.committee.quorum) : nil
       },
     ]
+    warnings += TimedUpgradeReport(of: replica.clearing)?.warnings(newest: host.newestVersion) ?? []
     warnings += replica.clearing.unsafeValues.map {
       "unsafe parameter: \($0); see `novation validator propose parameter`"
     }
@@ -89,7 +90,7 @@ public enum NodeWarnings {
   }
 
   /// Such a node still dials the validators, so the mistake shows only when a second one makes it, or an observer joins.
-  static func loopbackOnly(_ host: String, of node: Validator) -> String? {
+  public static func loopbackOnly(_ host: String, of node: Validator) -> String? {
     func isLoopback(_ host: String) -> Bool {
       host.hasPrefix("127.") || host == "::1" || host.lowercased().split(separator: ".").last == "localhost"
     }
@@ -169,7 +170,19 @@ public enum NodeWarnings {
     upgrade.demand(on: newest) + ": install a newer novation before then, or the node will halt at that block"
   }
 
-  /// Validators with the newest version that each runs, as far as that is known here.
+  /// The validators with the newest version that each runs, which is known only of those that are connected.
+  public static func versions(_ replica: Replica, _ host: ReplicaHost) -> [(name: String, newest: ProtocolVersion?)] {
+    replica.members.enumerated().map { ($1.name, host.newestVersion(of: $0, own: replica.index)) }
+  }
+
+  /// V14. An observer need not be connected to any validator, so it cannot count them until blocks have stopped.
+  private static func activationStall(_ replica: Replica, _ host: ReplicaHost) -> String? {
+    let isStalled = standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat) != nil
+    guard !replica.isBehind, replica.index != nil || isStalled else { return nil }
+    return ActivationStall.warning(
+      in: replica.clearing, finalHeight: replica.finalHeight, validators: versions(replica, host))
+  }
+
   public static func unready(
     _ validators: [(name: String, newest: ProtocolVersion?)], for upgrade: Upgrade, quorum: Int
   ) -> String? {
@@ -215,7 +228,8 @@ public enum NodeWarnings {
 
   /// Why no block becomes final; nil while they do.
   public static func stall(_ replica: Replica, _ host: ReplicaHost) -> String? {
-    chainAhead(replica, host) ?? standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
+    let standstill = standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat)
+    return chainAhead(replica, host) ?? standstill.map { activationStall(replica, host) ?? $0 }
   }
 
   /// While blocks keep coming, the other validators' clocks agree with the chain, and only this one is wrong.

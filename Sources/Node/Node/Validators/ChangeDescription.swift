@@ -54,6 +54,8 @@ public struct ChangeDescription {
       return pairs.filter { $0.1 != $1.1 }.map { ChangedValue($0.0, old: $0.1, new: $1.1) }
     case .upgrade(let upgrade):
       return [ChangedValue("protocolVersion", old: String(version), new: String(upgrade.version))]
+    case .timedUpgrade(let upgrade):
+      return [ChangedValue("protocolVersion", old: String(version), new: String(upgrade.version))]
     case .parameter(let new):
       let old = parameters[new.parameter].map { String($0) }
       return [ChangedValue(new.parameter.name, old: old, new: String(new.value))]

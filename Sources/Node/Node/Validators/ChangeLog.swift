@@ -46,7 +46,7 @@ public struct ChangeLog {
     _ outcome: ChangeOutcome, at time: Timestamp, in clearing: borrowing ClearingHouse, to log: Logger
   ) {
     let names = if let attempt, attempt.id == outcome.id { attempt.names } else { ValidatorNames(of: clearing) }
-    let document = ChangeOutcomeDocument(outcome, names: names)
+    let document = ChangeOutcomeDocument(outcome, names: names, underlyings: clearing.terms.underlyings)
     var metadata: Logger.Metadata = ["change": "\(outcome.id)", "summary": "\(document.summary)"]
     metadata["reason"] = document.explanation.map { "\($0)" }
     switch outcome.state {
@@ -54,6 +54,7 @@ public struct ChangeLog {
       log.notice("a change of the validators is in force", metadata: metadata)
       forgetDrops(like: outcome.change)
     case .retrying: log.warning("a change of the validators failed, and is tried again", metadata: metadata)
+    case .dropped(.lapsed): log.notice("a change has lapsed", metadata: metadata)
     case .dropped(let failure):
       let isSurprise = outcome.wasApproved && !failure.isIntended(for: outcome.cause)
       log.log(level: isSurprise ? .warning : .notice, "a change of the validators was dropped", metadata: metadata)
@@ -85,7 +86,7 @@ extension ChangeFailure {
     switch self {
     case .withdrawn, .superseded: true
     case .noLongerFits: cause == .health
-    case .absent, .tooFewDealings, .resharingFailed, .proposerLeft, .keyJailed, .cannotVote: false
+    case .absent, .tooFewDealings, .resharingFailed, .proposerLeft, .keyJailed, .cannotVote, .lapsed: false
     }
   }
 }

@@ -1,13 +1,15 @@
 // What became of a change of the committee in words: why it failed, and what an operator can do about it (CHANGE-5, CHANGE-6).
 
 public import APIModel
+public import Clearing
 public import Governance
 import Primitives
 
 extension ChangeOutcomeDocument {
   /// Without `names` it depends on nothing but the outcome, as an event must. It then calls a member by the beginning of its key.
-  public init(_ outcome: ChangeOutcome, names: ValidatorNames = ValidatorNames()) {
-    let summary = ChangeSummary(outcome.change, names: names)
+  /// Only a change of the market that has lapsed needs the `underlyings`.
+  public init(_ outcome: ChangeOutcome, names: ValidatorNames = ValidatorNames(), underlyings: [UnderlyingTerms] = []) {
+    let summary = ChangeSummary(outcome.change, names: names, underlyings: underlyings)
     self.init(
       id: outcome.id, kind: summary.kind, summary: summary.text, cause: outcome.cause.name,
       wasApproved: outcome.wasApproved, state: "inForce", height: outcome.height)
@@ -46,6 +48,7 @@ private struct FailureWording {
     case .noLongerFits: "noLongerFits"
     case .keyJailed: "keyJailed"
     case .cannotVote: "cannotVote"
+    case .lapsed: "lapsed"
     }
   }
 
@@ -68,6 +71,9 @@ private struct FailureWording {
       "The set has changed since healing chose it. Healing chooses again at the end of the epoch."
     case .noLongerFits:
       "It no longer fits the set, which has changed or lacks a change that this one needed. Propose it again if it is still wanted."
+    case .lapsed where outcome.change.targetVersion != nil:
+      "It lapsed, because no quorum approved it within a week and the first half of its notice. Propose it again if it is still wanted."
+    case .lapsed: "It lapsed, because no quorum approved it within a week. Propose it again if it is still wanted."
     case .keyJailed: "The key that it would bring in is barred for an offence. Use another key."
     case .cannotVote(let key, let obstacle):
       "The new set needs \(absentee(key)), which cannot vote because \(obstacle.cause). \(obstacle.remedy) \(nextStep)"

@@ -5,6 +5,7 @@ public import Clearing
 import CommitteeKey
 import Execution
 public import Governance
+import Platform
 public import Primitives
 public import Replica
 public import Threshold
@@ -26,6 +27,9 @@ public struct ChangeReport {
   }
 
   private let changes: [ChangeQueue.Entry]
+  /// VOTE-1: when each open change lapses.
+  private let deadlines: [ChangeID: Timestamp]
+  private let timedUpgrade: TimedUpgradeDocument?
   private let members: [Validator]
   private let voters: Members
   private let description: ChangeDescription
@@ -60,6 +64,8 @@ public struct ChangeReport {
   ) {
     self.obstacles = obstacles
     changes = clearing.changes
+    deadlines = clearing.changes.reduce(into: [:]) { $0[$1.id] = clearing.deadline(of: .change($1.id)) }
+    timedUpgrade = TimedUpgradeReport(of: clearing)?.document
     members = clearing.validators
     voters = clearing.voters
     description = ChangeDescription(of: clearing)
@@ -77,12 +83,14 @@ public struct ChangeReport {
     let (kind, summary, values) = description.describe(record.change)
     let standing = standing(of: id, record)
     let attempts = record.change.isOfCommittee ? GovernanceLimits.changeAttempts(validators: members.count) : nil
-    return ValidatorsDocument.Change(
+    var document = ValidatorsDocument.Change(
       id: id, kind: kind, summary: summary, values: values, proposer: name(record.proposer),
       approvals: record.approvals.map(name), needed: voters.quorum, state: state(of: record),
       waitsFor: standing.waitsFor, proposedAt: record.proposedAt, approvedAt: record.approvedAt,
       scheduledAt: record.scheduledAt, failures: record.failures, stage: standing.stage.rawValue,
       awaited: standing.awaited, attemptsAllowed: attempts, cause: record.cause.name)
+    document.lapsesAt = deadlines[id].map { ISO8601.format($0) }
+    return document
   }
 
   private func name(_ key: PublicKey) -> String { description.names[key] ?? key.hex }
@@ -94,8 +102,9 @@ public struct ChangeReport {
 
   private func standing(of id: ChangeID, _ record: ChangeRecord) -> Standing {
     if record.scheduledAt != nil { return progress(of: record.change) }
-    guard record.approvedAt != nil else { return missingApprovals(of: record) }
+    guard record.approvedAt != nil else { return missingApprovals(of: record, until: deadlines[id]) }
     if case .upgrade(let upgrade) = record.change { return Standing(.block, "block \(upgrade.from)") }
+    if case .timedUpgrade = record.change, let timedUpgrade { return Standing(.upgrade, timedUpgrade.waitsFor) }
     if case .market(.payment) = record.change { return Standing(.prices, "fresh prices for all positions") }
     guard record.change.isOfCommittee else { return .nextBlock }
     guard rules.changesValidatorsPromptly else { return missingGroupKey ?? nextEpoch }
@@ -107,12 +116,15 @@ public struct ChangeReport {
 
   // MARK: Before the resharing
 
-  private func missingApprovals(of record: ChangeRecord) -> Standing {
+  private func missingApprovals(of record: ChangeRecord, until deadline: Timestamp?) -> Standing {
     let silent = voters.validators.filter { !record.approvals.contains($0.key) }.map(\.name)
     let missing = max(1, voters.quorum - (members.count - silent.count))
     var standing = Standing(.approval, "\(missing) more \(missing == 1 ? "approval" : "approvals")", from: silent)
     if case .upgrade(let upgrade) = record.change {
       standing.waitsFor += ", before block \(upgrade.lapse(proposedAt: record.proposedAt))"
+    }
+    if let deadline {
+      standing.waitsFor += ", before \(ISO8601.format(deadline / Duration64.second * Duration64.second))"
     }
     return standing
   }

@@ -30,6 +30,8 @@ struct ChangeSummary {
       case .address(let key, let host, let port): ("address", "move \(name(key)) to \(Self.address(host, port))")
       case .data(let key, _): ("data", "update the operator data of \(name(key))")
       case .upgrade(let upgrade): ("upgrade", "upgrade to protocol version \(upgrade.version) at block \(upgrade.from)")
+      case .timedUpgrade(let upgrade):
+        ("upgrade", "upgrade to protocol version \(upgrade.version) at \(ISO8601.format(upgrade.time))")
       case .parameter(let new): ("parameter", "set \(new.parameter.name) to \(new.value)")
       case .market(let change): (change.kind, change.summary(underlyings: underlyings))
       }

@@ -23,7 +23,7 @@ public struct RefusalDocument: Codable, Sendable {
 
   /// A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the
   /// node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed
-  /// addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the
+  /// addition); notInstalled if too few validators could follow an upgrade at a height (UPGRADE-4); aheadOfAnchor, notBonded or anchorUnknown if the change could close a shard; null if the
   /// action would be accepted (SERVICE-3).
   @Nullable public var code: String?
   @Nullable public var message: String?
@@ -56,12 +56,7 @@ extension APIServer {
     }
     let withImpact = try query.flag("impact")
     var (document, forecast) = try await read(try ReadOptions(request)) { [host] replica, point in
-      let change: ValidatorChange? =
-        switch action {
-        case .proposeChange(let change): change
-        case .approveChange(let id): replica.clearing.changes.first { $0.id == id }?.record.change
-        default: nil
-        }
+      let change = action.votedChange(in: replica.clearing)
       let refusal =
         Self.premature(bytes, under: replica.committee.protocolRules) ?? Self.unfit(change, replica)
         ?? Self.rejection(of: action, by: signer, replica)
@@ -76,6 +71,9 @@ extension APIServer {
       let obstacle = try await AnchorGuard(host, info)?.obstacle(to: [action], by: signer)
     {
       (document.code, document.message) = (obstacle.code, obstacle.message)
+    }
+    if document.code == nil, let obstacle = try await UpgradeGuard.obstacle(to: [action], by: signer, host) {
+      (document.code, document.message) = (UpgradeGuard.code, obstacle)
     }
     document.change = try await offLoop { [forecast] in forecast?.document }
     return APIResponse.json(document)

@@ -96,6 +96,7 @@ extension APIServer {
         allowanceWarnings: allowances.isEmpty ? nil : allowances,
         priceWarnings: priceWarnings.isEmpty ? nil : priceWarnings, warnings: warnings, consistency: "local")
       status.halt = troubles.halt
+      status.timedUpgrade = TimedUpgradeReport(of: replica.clearing)?.document
       status.healing = survey?.healing
       if !behind, replica.lacksBackstop() { status.backstopWarning = Self.backstopWarning }
       return status

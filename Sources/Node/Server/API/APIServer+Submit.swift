@@ -37,6 +37,7 @@ extension APIServer {
     do {
       try check(input, bytes)
       if AnchorGuard(host, info)?.concerns(input.transaction?.actions ?? []) == true { return false }
+      if UpgradeGuard.concerns(input.transaction?.actions ?? [], under: host.rules) { return false }
       return try host.store.place(of: input.hash) == nil
     } catch {
       return false
@@ -60,6 +61,11 @@ extension APIServer {
         let obstacle = try await anchor.obstacle(to: transaction.actions, by: transaction.signer)
       {
         throw APIError(.conflict, obstacle.code, "this change could close the shard", hint: obstacle.message)
+      }
+      if let transaction = input.transaction,
+        let obstacle = try await UpgradeGuard.obstacle(to: transaction.actions, by: transaction.signer, host)
+      {
+        throw APIError(.conflict, UpgradeGuard.code, "this upgrade could halt the chain", hint: obstacle)
       }
       // Nobody hears what becomes of it, so it is not taken where nothing can.
       if wait == .accepted, try await !isInQuorum() {

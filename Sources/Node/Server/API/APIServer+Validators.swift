@@ -45,7 +45,7 @@ extension APIServer {
         let shares: [ShareState]? = isPublic ? nil : replica.readiness(at: now).active?.states
         let seats = ConcentrationReport(of: replica.clearing)
         let disconnected = Self.disconnected(replica, host)
-        return ValidatorsDocument(
+        var document = ValidatorsDocument(
           validators: replica.clearing.validators.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
             // What this node has measured is numbered by the replica's committee.
@@ -82,12 +82,15 @@ extension APIServer {
           standbys: replica.clearing.standbys.map { .init($0, in: replica.clearing, seats: seats) },
           epoch: committee.epoch,
           changes: ChangeReport(of: replica).documents.map { $0.naming(disconnected: disconnected) },
-          neededProtocolVersion: replica.clearing.upgrade?.version ?? replica.clearing.protocolVersion,
+          neededProtocolVersion: replica.clearing.neededProtocolVersion,
           view: replica.consensus.view,
           quorum: committee.quorum, fastQuorum: committee.fastQuorum, faulty: committee.f, slow: committee.p,
           keys: .init(keys), window: led.of, height: point.height, stateRoot: point.stateRoot,
           consistency: point.consistency, outcomes: Self.outcomes(in: replica.clearing, founders: info.genesis.members),
           concentratedOperators: seats.concentratedOperators)
+        let standbyVotes = StandbyVoteReport.documents(of: replica.clearing)
+        document.standbyVotes = standbyVotes.isEmpty ? nil : standbyVotes
+        return document
       })
   }
 
@@ -111,7 +114,9 @@ extension APIServer {
   private static func outcomes(in clearing: ClearingHouse, founders: [Validator]) -> [ChangeOutcomeDocument]? {
     guard clearing.rules.changesValidatorsPromptly else { return nil }
     let names = ValidatorNames(of: clearing, earlier: founders)
-    return clearing.changeOutcomes.map { ChangeOutcomeDocument($0, names: names) }
+    return clearing.changeOutcomes.map {
+      ChangeOutcomeDocument($0, names: names, underlyings: clearing.terms.underlyings)
+    }
   }
 
   private static func health(isOwn: Bool, isConnected: Bool, silence: Int64?) -> Health {

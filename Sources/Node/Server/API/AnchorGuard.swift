@@ -76,13 +76,9 @@ struct AnchorGuard: Sendable {
   }
 
   private static func change(by action: Action, in replica: Replica) -> ValidatorChange? {
-    switch action {
-    case .proposeChange(let change): change
-    case .approveChange(let id): replica.clearing.changes.first { $0.id == id }?.record.change
     // A standby takes a seat without another vote.
-    case .standby(.nominate(let validator)): .add(validator)
-    default: nil
-    }
+    if case .standby(.nominate(let validator)) = action { return .add(validator) }
+    return action.votedChange(in: replica.clearing)
   }
 
   private func obstacle(to change: ValidatorChange, beside others: [ValidatorChange], in replica: Replica) -> Obstacle?
@@ -91,7 +87,10 @@ struct AnchorGuard: Sendable {
     case .upgrade(let upgrade):
       // Postponing is how a quorum saves a shard whose upgrade is scheduled already.
       if let scheduled = replica.clearing.upgrade, scheduled.from < upgrade.from { return nil }
-      return withAnchor { obstacle(toVersion: upgrade.version, $0, in: replica) }
+      return withAnchor { Self.obstacle(toVersion: upgrade.version, $0) }
+    case .timedUpgrade(let upgrade):
+      if let scheduled = replica.clearing.timedUpgrade, scheduled.time < upgrade.time { return nil }
+      return withAnchor { Self.obstacle(toVersion: upgrade.version, $0) }
     // A replacement with a bond leaves no fewer bonds than there were, whether it succeeds or not.
     case .add(let validator), .replace(_, let validator):
       return withAnchor { Self.missingBond(of: validator.key, $0) }
@@ -116,23 +115,12 @@ struct AnchorGuard: Sendable {
     )
   }
 
-  private func obstacle(toVersion version: ProtocolVersion, _ anchor: DutyDocument.Anchor, in replica: Replica)
-    -> Obstacle?
-  {
-    guard version <= anchor.protocolVersion else {
-      return (
-        "aheadOfAnchor",
-        "The anchor, or this node's signer, runs protocol version \(anchor.protocolVersion): activate version \(version) on "
-          + "the anchor first."
-      )
-    }
-    // Any other network would only stall.
-    let ready = replica.members.indices.count { host.newestVersion(of: $0, own: replica.index) ?? 0 >= version }
-    guard ready < replica.committee.quorum else { return nil }
+  private static func obstacle(toVersion version: ProtocolVersion, _ anchor: DutyDocument.Anchor) -> Obstacle? {
+    guard version > anchor.protocolVersion else { return nil }
     return (
-      "notInstalled",
-      "Protocol version \(version) is known to \(ready) of the \(replica.committee.quorum) validators that the shard needs: "
-        + "install the release first."
+      "aheadOfAnchor",
+      "The anchor, or this node's signer, runs protocol version \(anchor.protocolVersion): activate version \(version) on "
+        + "the anchor first."
     )
   }
 

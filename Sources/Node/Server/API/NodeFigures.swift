@@ -83,7 +83,7 @@ struct NodeFigures: Sendable {
     isBehind = replica.isBehind
     isAmnesiac = replica.consensus.isAmnesiac
     protocolVersion = replica.clearing.protocolVersion
-    isOutdated = replica.clearing.upgrade(beyond: host.newestVersion) != nil
+    isOutdated = replica.clearing.neededProtocolVersion > host.newestVersion
     traffic = host.traffic
     observers = replica.observers
     followsObserver = replica.followsObserver

@@ -16,8 +16,27 @@ public struct RefusalReason {
 
   public func message(for code: RejectionCode, of action: Action) -> String {
     if case .proposeChange(.attestationKey) = action, let message = Self.message(forNaming: code) { return message }
+    if let message = message(forVote: code, of: action) { return message }
     guard code == .notAuthorized, clearing.voters.place(of: signer) == nil else { return code.message }
     return "\(code.message) \(missingVote)"
+  }
+
+  /// UPGRADE-1, VOTE-2
+  private func message(forVote code: RejectionCode, of action: Action) -> String? {
+    let rules = clearing.rules
+    let isVoter = clearing.voters.place(of: signer) != nil
+    switch (code, action) {
+    case (.badUpgrade, _) where rules.schedulesUpgradesByTime:
+      return "An upgrade must name the next protocol version, \(rules.version &+ 1), and a time that is still to come."
+    case (.notAuthorized, .withdrawChange) where isVoter:
+      return rules.withdrawsApprovals
+        ? "This validator has neither proposed nor approved the change, so it has nothing to withdraw."
+        : "Only its proposer can withdraw a change. An approval can be withdrawn from protocol version 7 on."
+    case (.changeClosed, .withdrawChange):
+      return
+        "A quorum has decided the change, so its approvals stand. Its proposer can withdraw it unless it is under way."
+    default: return nil
+    }
   }
 
   private static func message(forNaming code: RejectionCode) -> String? {

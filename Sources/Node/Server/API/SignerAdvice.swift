@@ -132,7 +132,7 @@ struct SignerAdvice {
     case .measure:
       guard signer != clearing.terms.listingAuthority, let manager = clearing.terms.controls.manager else { return nil }
       return reserved(for: "the risk manager", manager)
-    case .observe, .report:
+    case .observe, .report, .declareVersion:
       guard !clearing.validators.contains(where: { $0.key == signer }) else { return nil }
       return RefusalAdvice(
         message: "Only a validator's identity key can sign this action.",

@@ -204,7 +204,7 @@ struct EventDocuments {
       let document = MeasureDocument(event, height: height, underlyings: underlyings)
       append(sequence, "measure", SystemAccount.external.id) { ($0.detail, $0.measure) = (document.state, document) }
     case .validatorChange(let outcome):
-      let document = ChangeOutcomeDocument(outcome)
+      let document = ChangeOutcomeDocument(outcome, underlyings: underlyings)
       append(sequence, "validatorChange", SystemAccount.external.id) {
         ($0.detail, $0.validatorChange) = (document.state, document)
       }

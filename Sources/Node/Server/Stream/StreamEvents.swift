@@ -258,7 +258,7 @@ struct StreamEvents: Sendable {
     case .marketChange(let event) where wanted.has("governance") || wanted.has("margin") && event.change.concernsMargin:
       add("marketChange", id, MarketChangeDocument(event, height: height, underlyings: underlyings), to: &list)
     case .validatorChange(let outcome) where wanted.has("governance"):
-      add("validatorChange", id, ChangeOutcomeDocument(outcome), to: &list)
+      add("validatorChange", id, ChangeOutcomeDocument(outcome, underlyings: underlyings), to: &list)
     case .listed(let instrument): add(instrument, became: "listed", id, to: &list)
     case .stateChanged(let instrument, let state): add(instrument, became: "\(state)", id, to: &list)
     case .auctionCalled(let instrument, _, _): add(instrument, became: "auction", id, to: &list)

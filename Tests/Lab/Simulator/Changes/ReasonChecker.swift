@@ -70,6 +70,7 @@ struct ReasonChecker {
     case .noLongerFits:
       let choosesAgain = outcome.cause == .health && step.outcomes.contains { $0.state == .inForce }
       return choosesAgain || isUnfit(outcome.change, in: step.after)
+    case .lapsed: return record != nil && record?.approvedAt == nil
     case .keyJailed: return outcome.change.newKey.map { !simulation.isHonest($0) } ?? false
     }
   }

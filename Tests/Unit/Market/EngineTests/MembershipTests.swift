@@ -168,7 +168,8 @@ import Wire
 
   @Test func `V5: the proposer withdraws what is not scheduled`() {
     agree(.add(new()), 1)
-    #expect(market.act(validators[1], .withdrawChange(1)).rejection == .notAuthorized)
+    #expect(market.act(validators[1], .withdrawChange(1)).rejection == .changeClosed)
+    #expect(market.act(validators[3], .withdrawChange(1)).rejection == .notAuthorized)
     #expect(market.act(validators[0], .withdrawChange(9)).rejection == .unknownChange)
     step(.scheduleNext)
     #expect(market.act(validators[0], .withdrawChange(1)).rejection == .changeClosed)
