@@ -47,6 +47,8 @@ class ChainTests(unittest.TestCase):
                 "has_genesis": True,
                 "present_listen": "0.0.0.0:7470",
                 "view": self.view,
+                "is_running": True,
+                "knows_invitations": True,
             }
         founders = [{"name": name, "key": KEYS[name], "address": address(name)} for name in NAMES[:4]]
         self.founds = True
@@ -56,7 +58,7 @@ class ChainTests(unittest.TestCase):
 
     def reinstall(self, *names: str) -> None:
         for name in names:
-            self.hosts[name].update(key="", chain="", has_genesis=False, present_listen="", view={})
+            self.hosts[name].update(key="", chain="", has_genesis=False, present_listen="", view={}, is_running=False)
 
     def make_key(self, name: str) -> None:
         self.hosts[name]["key"] = NEW_KEY
@@ -71,6 +73,7 @@ class ChainTests(unittest.TestCase):
             "is_test": self.is_test,
             "genesis": self.genesis,
             "genesis_file": "genesis.json",
+            "invitation_file": "invitation",
             "keys_folder": str(self.folder),
         }
         found = FILTER["differences"]([self.hosts[name] for name in limit or self.hosts], network)
@@ -79,6 +82,9 @@ class ChainTests(unittest.TestCase):
                 self.assertIn(text, "\n".join(found[kind]))
             else:
                 self.assertEqual(found[kind], [])
+
+    def inviter(self) -> str:
+        return str(FILTER["inviter"](list(self.hosts.values())))
 
     def heal(self, state: str) -> None:
         self.view["validators"][3] = member("spare")
@@ -146,6 +152,34 @@ class ChainTests(unittest.TestCase):
         self.hosts["gateway"]["role"] = "validator"
         self.expect(note="delta has no seat")
         self.expect(note="delta has no seat", limit=["delta"])
+
+    def test_a_key_that_was_rotated_in_place_is_not_lost(self) -> None:
+        self.hosts["delta"].update(key=NEW_KEY, retired_keys=[KEYS["delta"]])
+        self.view["validators"][3]["publicKey"] = NEW_KEY
+        self.expect()
+        self.hosts["delta"]["view"] = {}
+        self.expect(limit=["delta"])
+        self.hosts["delta"]["retired_keys"] = []
+        self.expect(refusal="no longer has the identity key", limit=["delta"])
+
+    def test_the_newest_host_that_can_invite_does_so_when_another_needs_it(self) -> None:
+        self.hosts["gamma"]["view"] = {**self.view, "height": 102}
+        self.hosts["beta"]["view"] = {**self.view, "height": 101}
+        self.assertEqual(self.inviter(), "")
+        self.reinstall("gateway")
+        self.assertEqual(self.inviter(), "gamma")
+        self.hosts["gamma"]["knows_invitations"] = False
+        self.assertEqual(self.inviter(), "beta")
+
+    def test_nobody_invites_while_the_hosts_have_two_chains(self) -> None:
+        self.reinstall("gateway")
+        self.hosts["spare"]["chain"] = "d" * 64
+        self.assertEqual(self.inviter(), "")
+
+    def test_a_node_that_asks_for_an_invitation_is_told_where_to_get_one(self) -> None:
+        self.hosts["gateway"].update(view={}, asks_for_invitation=True)
+        self.expect(note="Run the playbook again, which fetches one")
+        self.expect(note="save the output of `novation invite`", limit=["gateway"])
 
     def test_a_key_on_two_hosts_is_refused(self) -> None:
         self.hosts["gateway"].update(key=KEYS["delta"], role="validator")

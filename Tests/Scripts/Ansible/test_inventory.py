@@ -14,6 +14,7 @@ DEFAULTS: dict[str, Any] = {
     "novation_found": {},
     "novation_genesis": "genesis.json",
     "novation_chain": "",
+    "novation_invitation": "invitation",
     "novation_port": 7470,
     "novation_gateways": [],
     "novation_settings": {},
@@ -57,6 +58,14 @@ class InventoryTests(unittest.TestCase):
         self.assertIn("key_host is retired, which is no validator or observer", self.mistakes())
         (self.folder / "genesis.json").touch()
         self.assertEqual(self.mistakes(), "")
+
+    def test_an_invitation_stands_in_for_the_genesis_but_founds_nothing(self) -> None:
+        share = {"novation_found": {}, "novation_chain": "c" * 64}
+        self.assertIn("and no invitation at", self.mistakes(**share))
+        (self.folder / "invitation").touch()
+        self.assertEqual(self.mistakes(**share), "")
+        self.assertEqual(self.mistakes(novation_found={}), "")
+        self.assertIn("is for a running one", self.mistakes())
 
     def test_standbys_must_have_the_validators_settings(self) -> None:
         self.groups["novation_validators"] = ["alpha"]

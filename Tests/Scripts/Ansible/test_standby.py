@@ -13,8 +13,8 @@ with mock.patch.object(sys, "path", [str(ROLE), *sys.path]):
 
 VALIDATORS: list[str] = ["alpha", "beta", "gamma", "delta"]
 NOMINATION: tuple[str, ...] = ("validator", "nominate", "spare", "spare-key", "spare:7470")
-IN_SYNC: dict[str, Any] = {"syncing": False, "peers": 4, "height": 100}
-BEHIND: dict[str, Any] = {"syncing": True, "peers": 4, "height": 7}
+IN_SYNC: dict[str, Any] = {"syncing": False, "peers": 4, "height": 100, "warnings": []}
+BEHIND: dict[str, Any] = {"syncing": True, "peers": 4, "height": 7, "warnings": []}
 
 
 def row(name: str, state: str, **more: Any) -> dict[str, Any]:
@@ -42,6 +42,9 @@ class Host:
 
     def warn(self, text: str) -> None:
         self.warnings.append(text)
+
+    def is_active(self, unit: str) -> bool:
+        return True
 
     def ask(self, *arguments: str) -> dict[str, Any]:
         if arguments == ("status",):
@@ -94,6 +97,11 @@ class StandbyTests(unittest.TestCase):
     def test_a_standby_that_has_just_started_is_waited_for(self) -> None:
         self.host.roster["standbys"] = [row("spare", "standby")]
         self.host.statuses = [BEHIND, BEHIND, IN_SYNC]
+        self.assertTrue(STANDBY.awaits_declaration(self.host, "spare-key", 60))
+
+    def test_an_invited_standby_is_waited_for_through_its_restart(self) -> None:
+        self.host.roster["standbys"] = [row("spare", "standby")]
+        self.host.statuses = [{**BEHIND, "peers": 0, "warnings": ["unconfirmed: it fetches block 90"]}, {}, IN_SYNC]
         self.assertTrue(STANDBY.awaits_declaration(self.host, "spare-key", 60))
 
     def test_a_long_chain_gets_a_warning_and_a_network_that_has_not_started_none(self) -> None:

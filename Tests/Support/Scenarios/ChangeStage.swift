@@ -126,14 +126,25 @@ final class ChangeStage: ScriptedRun {
 
   /// Waits until the change has left the queue of every node that is up. Before version 5, no outcome marks its end.
   func awaitDeparture(of id: ChangeID) throws {
-    try reach("a change ends", seconds: 300) {
-      simulation.honest.allSatisfy { host in
-        guard let clearing = host.process?.replica.clearing else { return true }
-        return clearing.statistics.nextChange > id && !clearing.changes.contains(where: { $0.id == id })
-      }
-    }
+    try reach("a change ends", seconds: 300) { hasDeparted(id) }
     // The block that ended it may not be final yet.
     try hurry(until: simulation.checker.height + 8)
+  }
+
+  /// The same, but it also ends when no block has come for longer than any timer of consensus runs.
+  func awaitStall(orDepartureOf id: ChangeID) throws {
+    var (height, lastProgress) = (simulation.checker.height, simulation.now)
+    try reach("a change ends, or the chain stalls", seconds: 300) {
+      if simulation.checker.height > height { (height, lastProgress) = (simulation.checker.height, simulation.now) }
+      return hasDeparted(id) || simulation.now - lastProgress > 20 * Duration64.second
+    }
+  }
+
+  private func hasDeparted(_ id: ChangeID) -> Bool {
+    simulation.honest.allSatisfy { host in
+      guard let clearing = host.process?.replica.clearing else { return true }
+      return clearing.statistics.nextChange > id && !clearing.changes.contains(where: { $0.id == id })
+    }
   }
 
   private func awaitFollowers(of id: ChangeID) throws {

@@ -64,6 +64,7 @@ public struct MisfitScenario: Hashable, Sendable {
     MisfitScenario(.rotate, .firewalled, .newcomer, isNeeded: true),
     MisfitScenario(.add, .outdated, .newcomer, isNeeded: true),
     MisfitScenario(.remove, .clockBehind, .stayer, isNeeded: true),
+    MisfitScenario(.remove, .firewalled, .stayer, isNeeded: true),
     MisfitScenario(.rotateAndMove, .dead, .newcomer, isNeeded: true),
     MisfitScenario(.heal, .observerRole, .newcomer, isNeeded: false),
     MisfitScenario(.replace, .firewalled, .leaver, isNeeded: false),
@@ -82,6 +83,10 @@ public struct MisfitScenario: Hashable, Sendable {
     if victim == .leaver, change == .add { return false }
     return misfit != .observerRole && (change == .remove || !isNeeded)
   }
+
+  /// Six validators tolerate one fault, although four are a quorum. If a leader reaches only one peer, the first votes can split, and
+  /// CONS-9 needs five of them to end such a view. So a firewalled member beside a dead one may stall the chain, with or without a change.
+  private var mayStallOldSet: Bool { misfit == .firewalled && victim != .newcomer && isNeeded }
 
   // The last validator leaves or moves, unless the change is an addition. Six validators have the same quorum as five.
   private var validators: Int { change == .remove ? 6 : 4 }
@@ -127,7 +132,7 @@ public struct MisfitScenario: Hashable, Sendable {
     options.handovers = HandoverOptions()
     let stage = ChangeStage(options)
     for host in stage.hosts { host.newestVersion = version + 1 }
-    return stage.perform { try play(on: stage) }
+    return stage.perform { try mayStallOldSet ? playWithStall(on: stage) : play(on: stage) }
   }
 
   private func play(on stage: ChangeStage) throws {
@@ -148,6 +153,21 @@ public struct MisfitScenario: Hashable, Sendable {
     try stage.require(isInForce && stage.validators == Set(after), rule, String(describing: end))
   }
 
+  /// A new set must still be able to vote unaided. The old one has to go on, and end the change, once its dead member is back.
+  private func playWithStall(on stage: ChangeStage) throws {
+    let before = stage.validators
+    let id = try stage.decide(proposal(on: stage))[0]
+    try afflict(on: stage)
+    try stage.awaitStall(orDepartureOf: id)
+    if stage.validators == before {
+      stage.simulation.restart(stage.hosts[casualty])
+      try stage.awaitDeparture(of: id)
+    } else {
+      try stage.require(!isRefused, "CHANGE-8: the old set goes on")
+    }
+    try stage.require(isRefused || stage.validators != before, "CHANGE-8: a set that can vote takes over")
+  }
+
   private func prepare(_ stage: ChangeStage) throws {
     let (simulation, host) = (stage.simulation, stage.hosts[afflicted])
     if misfit == .outdated {
@@ -155,11 +175,16 @@ public struct MisfitScenario: Hashable, Sendable {
       try stage.reach("an upgrade is approved") { host.process?.replica.clearing.upgrade != nil }
     }
     if change == .heal { try stage.standBy(newcomer) }
-    if isNeeded { simulation.crash(stage.hosts[casualty]) }
-    let isAfflicted = simulation.misfits.afflict(host, with: misfit, friend: friend, simulation)
-    try stage.require(isAfflicted, "the machine gets its fault")
+    try afflict(on: stage)
     let height = simulation.checker.height
     try stage.reach("the machine follows the chain") { misfit == .dead || host.isUp && host.toldHeight > height }
+  }
+
+  private func afflict(on stage: ChangeStage) throws {
+    let simulation = stage.simulation
+    if isNeeded { simulation.crash(stage.hosts[casualty]) }
+    let isAfflicted = simulation.misfits.afflict(stage.hosts[afflicted], with: misfit, friend: friend, simulation)
+    try stage.require(isAfflicted, "the machine gets its fault")
   }
 
   /// Brings the change about and waits for its end. Returns its last outcome, or nil under a version that keeps none.

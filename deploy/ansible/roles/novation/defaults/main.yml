@@ -5,6 +5,7 @@ novation_format: auto
 novation_found: {}
 novation_genesis: genesis.json
 novation_chain: ""
+novation_invitation: invitation
 
 novation_address: "{{ ansible_host | default(inventory_hostname) }}"
 novation_port: 7470

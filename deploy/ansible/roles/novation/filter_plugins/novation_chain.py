@@ -1,4 +1,4 @@
-"""A filter that compares an inventory with its chain, and says what to do about each difference.
+"""Filters that compare an inventory with its chain, say what to do about each difference, and choose who invites.
 
 The chain knows a validator or standby by its key and address, and only a vote changes them. A run that gave such a
 host another key or port would seem to succeed, and leave the network one validator short. So that is refused.
@@ -49,11 +49,17 @@ class Node(NamedTuple):
     listen: str
     allows_new_key: bool
     key: str = ""
+    # The keys that it had before its rotations.
+    retired_keys: Sequence[str] = ()
     chain: str = ""
     has_genesis: bool = False
     present_listen: str = ""
     # What its node knows of the chain. It is empty unless the node runs and is in sync.
     view: Mapping[str, Any] = {}
+    is_running: bool = False
+    # Whether its node runs a release that has invitations.
+    knows_invitations: bool = False
+    asks_for_invitation: bool = False
 
     @property
     def words(self) -> str:
@@ -104,6 +110,14 @@ def saved_keys(folder: str, names: Sequence[str]) -> dict[str, str]:
     return {name: found[1] for name, text in texts.items() if (found := re.search("=([0-9a-f]{64})@", text))}
 
 
+def choose_inviter(nodes: Sequence[Node]) -> str:
+    """The host with the newest view among those that can invite. It is empty if there is none, or no need for one."""
+    is_needed = any(node.asks_for_invitation or not node.is_running for node in nodes)
+    is_one_chain = len({node.chain for node in nodes if node.chain}) == 1
+    able = [node for node in nodes if node.view and node.knows_invitations]
+    return max(able, key=lambda node: node.view["height"]).name if able and is_needed and is_one_chain else ""
+
+
 class Comparison:
     """Collects `refusals`, which end a run, and `notes`, which say what is left to do after it."""
 
@@ -132,7 +146,7 @@ class Comparison:
             return
         for node in self._nodes:
             self._compare(node)
-        self.notes += self._lack_of_standby()
+        self.notes += [*self._lack_of_invitation(), *self._lack_of_standby()]
 
     # The network as a whole.
 
@@ -187,6 +201,17 @@ class Comparison:
                 "To join its network, replace novation_found with novation_chain."
             )
 
+    def _lack_of_invitation(self) -> Iterator[str]:
+        names = ", ".join(node.name for node in self._nodes if node.asks_for_invitation)
+        if names and choose_inviter(self._nodes):
+            yield f"{names} cannot follow the chain without a new invitation. Run the playbook again, which fetches one."
+        elif names:
+            yield (
+                f"{names} cannot follow the chain without a new invitation, and no host of this run can make one. "
+                "Include a host that is in sync on release 0.7.0 or later, or save the output of `novation invite` "
+                f"from a node that you trust as {self._network['invitation_file']}. Then run the playbook again."
+            )
+
     def _lack_of_standby(self) -> Iterator[str]:
         states = [member.state for member in self._members or []]
         if states.count("seated") >= VALIDATORS_THAT_HEAL and "ready" not in states:
@@ -220,7 +245,7 @@ class Comparison:
             return
         founder = None if node.key else self._former_self(node, self._founders, is_listed=False)
         lost = self._saved.get(node.name, founder.key if founder else node.key)
-        if lost != node.key and not node.allows_new_key:
+        if lost not in (node.key, *node.retired_keys) and not node.allows_new_key:
             self.refusals.append(
                 f"{node.name} no longer has the identity key {lost}, and no node of this run can tell whether "
                 f"that key has a seat. To restore it, {RESTORE}. To go on with a new key, add {ALLOW}."
@@ -317,6 +342,10 @@ def differences(hosts: Sequence[Mapping[str, Any]], network: Mapping[str, Any]) 
     return {"refusals": comparison.refusals, "notes": comparison.notes}
 
 
+def inviter(hosts: Sequence[Mapping[str, Any]]) -> str:
+    return choose_inviter([Node(**host) for host in hosts])
+
+
 class FilterModule:
     def filters(self) -> dict[str, Any]:
-        return {"novation_differences": differences}
+        return {"novation_differences": differences, "novation_inviter": inviter}

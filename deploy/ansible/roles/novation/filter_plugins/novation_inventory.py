@@ -32,7 +32,14 @@ FOUNDING_TERMS: dict[str, Any] = {
     "key_host": "",
 }
 # One inventory describes one network.
-SHARED_VARIABLES = ("novation_found", "novation_genesis", "novation_chain", "novation_vault", "novation_ethereum_chain")
+SHARED_VARIABLES = (
+    "novation_found",
+    "novation_genesis",
+    "novation_chain",
+    "novation_invitation",
+    "novation_vault",
+    "novation_ethereum_chain",
+)
 KEY = re.compile("[0-9a-fA-F]{64}")
 ETHEREUM_ADDRESS = re.compile("0x(?!0{40})[0-9a-fA-F]{40}")
 # Printable ASCII without quotation marks and backslashes, which an environment file of systemd would interpret.
@@ -185,6 +192,7 @@ def mistakes_in_network(
     values: Mapping[str, Any], folder: str, groups: Mapping[str, list[str]], octals: Octals
 ) -> Iterator[str]:
     genesis, chain = genesis_file(values, folder), values["novation_chain"]
+    invitation = Path(folder, Path(values["novation_invitation"]).expanduser())
     # Once there is a genesis, the terms have done their work, and the hosts that they name may go.
     if values["novation_found"] and not genesis.exists():
         yield from mistakes_in_founding(values["novation_found"], groups, octals)
@@ -192,8 +200,10 @@ def mistakes_in_network(
         yield f"Set novation_chain to the chain ID of {genesis}, as the network's operators confirm it."
     if chain and not KEY.fullmatch(chain):
         yield "novation_chain must be a chain ID of 64 hexadecimal digits."
-    if chain and not genesis.exists():
-        yield f"novation_chain is set, but there is no genesis at {genesis}."
+    if chain and not genesis.exists() and not invitation.exists():
+        yield f"novation_chain is set, but there is no genesis at {genesis}, and no invitation at {invitation}."
+    if values["novation_found"] and invitation.exists() and not genesis.exists():
+        yield f"novation_found makes a new network, but {invitation} is for a running one. Remove one of the two."
 
 
 def mistakes_of_host(values: Mapping[str, Any], groups: Mapping[str, list[str]]) -> Iterator[str]:

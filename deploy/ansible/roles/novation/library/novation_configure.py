@@ -57,7 +57,7 @@ def main() -> None:
             continue
         changes[path] = text
         differences.append({"before_header": str(path), "after_header": str(path), "before": present, "after": text})
-    shared = [SETTINGS, *(SETTINGS / name for name in ("genesis.json", *FILE_OF_UNIT.values()))]
+    shared = [SETTINGS, *(SETTINGS / name for name in ("genesis.json", "invitation", *FILE_OF_UNIT.values()))]
     closed = [path for path in shared if path.exists() and is_closed(path)]
     if not module.check_mode:
         for path in closed:

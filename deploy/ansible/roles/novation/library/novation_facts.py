@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.novation_host import EXECUTABLE, FEEDER, FILE_OF_UNIT, NODE, SETTINGS, Host
+from ansible.module_utils.novation_invitation import asks_for_invitation, knows_invitations
 
 
 def has_package(host: Host, name: str) -> bool:
@@ -51,9 +52,9 @@ def venue_keys() -> list[str] | None:
     return re.findall(r"(?m)^\s*(\w+)\s*=", section[1]) if section else []
 
 
-def view(host: Host) -> dict[str, Any]:
+def view(host: Host, status: dict[str, Any]) -> dict[str, Any]:
     """The validators and standbys that the node knows. A local read works without a quorum too."""
-    if host.ask("status").get("syncing", True):
+    if status.get("syncing", True):
         return {}
     roster = host.ask("validator", "list", "--consistency", "local")
     if not roster:
@@ -88,6 +89,7 @@ def main() -> None:
     is_half_installed = Path("/var/cache/novation-release").exists()
     # A key alone may come from a backup.
     was_set_up = key.exists() and Path("/var/lib/novation").exists()
+    status = host.ask("status") if chain else {}
     is_debian = Path("/etc/debian_version").exists()
     module.exit_json(
         version=version,
@@ -99,11 +101,15 @@ def main() -> None:
         machine=platform.machine(),
         has_certificates=has_package(host, "ca-certificates"),
         public_key=public_key,
+        retired_keys=[key_in(host, path, bool(version)) for path in sorted(SETTINGS.glob("identity.retired-*.key"))],
         has_genesis=genesis.exists(),
         chain=chain,
         listen=listener(),
         venue_keys=venue_keys(),
-        view=view(host) if chain else {},
+        is_running=host.is_active(NODE),
+        knows_invitations=knows_invitations(status.get("version", "")),
+        asks_for_invitation=asks_for_invitation(status),
+        view=view(host, status),
     )
 
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from .novation_host import Host
+from .novation_host import NODE, Host
+from .novation_invitation import asks_for_invitation
 from .novation_settings import sign
-from .novation_turn import wait
+from .novation_turn import UNCONFIRMED, wait
 
 
 def may_nominate(roster: dict[str, Any], own_key: str, host_keys: list[str]) -> bool:
@@ -53,12 +54,18 @@ def awaits_declaration(host: Host, key: str, seconds: int) -> bool:
     """Whether the chain lists this host as a new standby that is not ready.
 
     A node that this run has started cannot tell before it has caught up, so that is waited for. One without peers is
-    not, because its network may not have been started yet.
+    not, because its network may not have been started yet, unless an invitation shows that it has.
     """
 
     def lag() -> str:
         status = host.ask("status")
-        is_fetching = status and status["syncing"] and status["peers"] > 0
+        if not status:
+            # A node restarts itself once it has confirmed its invitation.
+            return "The node does not answer." if host.is_active(NODE) else ""
+        is_invited = any(text.startswith(UNCONFIRMED) for text in status["warnings"]) and not asks_for_invitation(
+            status
+        )
+        is_fetching = status["syncing"] and (status["peers"] > 0 or is_invited)
         return f"The node is still catching up, at height {status['height']}." if is_fetching else ""
 
     if found := wait(lag, seconds):

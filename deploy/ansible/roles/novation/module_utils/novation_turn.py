@@ -15,6 +15,8 @@ LAPSE_SECONDS = 7
 VALIDATORS_WITH_A_SPARE = 4
 # A node runs on without a listener whose port is taken, and has a warning that begins like this.
 UNBOUND_LISTENER = "a listener is waiting for its address"
+# So does the warning of a node that has not reached the block of an invitation, or has none.
+UNCONFIRMED = "unconfirmed"
 
 
 def wait(obstacle: Callable[[], str], seconds: int) -> str:
@@ -131,7 +133,7 @@ class Return:
         if status["version"] != self._version:
             return f"The node runs release {status['version']}, and not the installed {self._version}."
         for warning in status["warnings"]:
-            if warning.startswith(UNBOUND_LISTENER):
+            if warning.startswith((UNBOUND_LISTENER, UNCONFIRMED)):
                 return str(warning)
         if status["syncing"]:
             self._first_height = self._contribution = None

@@ -11,10 +11,14 @@
       listen: "{{ _novation_given_settings.network.listen | default(_novation_listen) }}"
       allows_new_key: "{{ novation_allow_new_key | bool }}"
       key: "{{ _novation_host.public_key }}"
+      retired_keys: "{{ _novation_host.retired_keys }}"
       chain: "{{ _novation_host.chain }}"
       has_genesis: "{{ _novation_host.has_genesis }}"
       present_listen: "{{ _novation_host.listen }}"
       view: "{{ _novation_host.view }}"
+      is_running: "{{ _novation_host.is_running }}"
+      knows_invitations: "{{ _novation_host.knows_invitations }}"
+      asks_for_invitation: "{{ _novation_host.asks_for_invitation }}"
 
 - name: Compare the inventory with the chain  # noqa: run-once[task]
   ansible.builtin.set_fact:
@@ -27,6 +31,7 @@
       is_test: "{{ novation_found.network | default('main') == 'test' }}"
       genesis: "{{ _novation_genesis }}"
       genesis_file: "{{ _novation_genesis_file }}"
+      invitation_file: "{{ _novation_invitation_file }}"
       keys_folder: "{{ _novation_keys_folder }}"
   run_once: true
 

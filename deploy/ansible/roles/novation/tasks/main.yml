@@ -27,14 +27,19 @@
       ansible.builtin.include_tasks: found.yml
       when: novation_found | length > 0 and _novation_genesis_file is not exists
 
+    - name: Join by invitation
+      ansible.builtin.import_tasks: join.yml
+      when: not ansible_check_mode
+
     - name: Start the node
       ansible.builtin.import_tasks: start.yml
-      when: _novation_host.chain != '' or _novation_genesis_file is exists
+      when: _novation_has_chain or _novation_genesis_file is exists
 
     - name: Say what comes next
       ansible.builtin.debug:
         msg: >-
           {{ inventory_hostname }} waits for a genesis. Its public key is {{ _novation_key }} and its address is
-          {{ _novation_endpoint }}. Save the genesis as {{ _novation_genesis_file }}, set novation_chain to its chain ID, and
-          run this playbook again.
-      when: _novation_host.chain == '' and _novation_genesis_file is not exists
+          {{ _novation_endpoint }}. Save the genesis of a new network as {{ _novation_genesis_file }}, and set novation_chain to
+          its chain ID. To join a running network, save an invitation as {{ _novation_invitation_file }} instead.
+          Then run this playbook again.
+      when: not _novation_has_chain and _novation_genesis_file is not exists

@@ -9,7 +9,7 @@
   delegate_to: localhost
   when: _novation_path | dirname is not exists
 
-- name: Save a public key or the genesis on the controller
+- name: Save the file on the controller
   ansible.builtin.copy:
     content: "{{ _novation_content }}"
     dest: "{{ _novation_path }}"

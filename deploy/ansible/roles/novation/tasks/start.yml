@@ -1,3 +1,4 @@
+# Only founders and hosts without an invitation get the genesis this way.
 # A pipe needs no pipefail here: Novation refuses whatever a failed `base64` leaves.
 - name: Install the genesis  # noqa: risky-shell-pipe
   ansible.builtin.shell:
@@ -5,7 +6,7 @@
     stdin: "{{ _novation_genesis }}"
     creates: /etc/novation/genesis.json
   register: _novation_joining
-  when: _novation_host.chain == ''
+  when: not _novation_has_chain
 
 - name: Show the chain ID, and any warning about the genesis  # noqa: run-once[task] no-handler
   ansible.builtin.debug:

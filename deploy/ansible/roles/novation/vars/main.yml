@@ -10,7 +10,12 @@ _novation_release_folder: "{{ [inventory_dir, novation_release | expanduser] | p
 _novation_genesis_file: "{{ [inventory_dir, novation_genesis | expanduser] | path_join }}"
 # In base64, so that Ansible neither parses the file nor expands templates in it. It is empty while there is no file.
 _novation_genesis: "{{ _novation_genesis_file | novation_file_in_base64 }}"
+_novation_invitation_file: "{{ [inventory_dir, novation_invitation | expanduser] | path_join }}"
+_novation_seat_file: "{{ inventory_dir }}/seat-settings.yml"
 _novation_keys_folder: "{{ inventory_dir }}/public-keys"
+
+_novation_inviter: "{{ ansible_play_hosts | map('extract', hostvars, '_novation_node') | list | novation_inviter }}"
+_novation_has_chain: "{{ _novation_host.chain != '' or _novation_joined.chain is defined }}"
 
 _novation_has_feeder: "{{ _novation_role == 'validator' and novation_feeder | bool }}"
 _novation_has_attester: "{{ _novation_role == 'validator' and novation_vault != '' }}"
@@ -29,6 +34,9 @@ _novation_base_settings:
     listen: "{{ _novation_listen }}"
     gateways: "{{ novation_gateways | map('novation_public_key', _novation_keys_folder) | list }}"
 _novation_given_settings: "{{ novation_settings | combine(novation_host_settings, recursive=true) }}"
-_novation_node_text: "{{ _novation_base_settings | combine(_novation_given_settings, recursive=true) | novation_toml }}"
+# What the invitation of another operator has said about a seat. Its gateways join the inventory's.
+_novation_seat_settings: "{{ _novation_seat_file | novation_file_in_base64 | b64decode | from_yaml | default({}, true) if _novation_role == 'validator' else {} }}"
+_novation_default_settings: "{{ _novation_base_settings | combine(_novation_seat_settings, recursive=true, list_merge='append_rp') }}"
+_novation_node_text: "{{ _novation_default_settings | combine(_novation_given_settings, recursive=true) | novation_toml }}"
 _novation_feeder_settings: "{{ novation_feeder_settings | novation_with_venues(_novation_host.venue_keys) }}"
 _novation_feeder_text: "{{ _novation_feeder_settings | novation_toml if _novation_has_feeder else '' }}"
