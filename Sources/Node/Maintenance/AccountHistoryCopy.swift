@@ -24,11 +24,12 @@ struct AccountHistoryCopy {
   }
 
   /// The last block in the copy; nil if there is no history to copy.
-  func make(_ progress: (String) -> Void) throws(NodeError) -> Height? {
+  func make(within room: BackupRoom? = nil, _ progress: (String) -> Void) throws(NodeError) -> Height? {
     guard source.exists else { return nil }
     do {
-      return try source.copy(to: target, chain: chain, isAtRest: isAtRest) {
-        progress("copying the account history: \(DiskSpace.text($0)) written")
+      return try source.copy(to: target, chain: chain, isAtRest: isAtRest) { bytes throws(StoreError) in
+        try room?.check()
+        progress("copying the account history: \(DiskSpace.text(bytes)) written")
       }
     } catch {
       throw NodeError("The account history \(source.path) is left out: \(Backup.cause(of: error))")

@@ -7,49 +7,20 @@ import Glibc
 import Ledger
 import Node
 import Platform
-public import Primitives
+import Primitives
 import Storage
-
-/// What a copy holds; beside it as `backup.json`.
-public struct BackupManifest: Codable, Sendable, Equatable {
-  /// Older blocks, in a file of the folder `history` beside the copy's directory.
-  public struct Part: Codable, Sendable, Equatable {
-    public var file: String
-    public var firstHeight: Height
-    public var lastHeight: Height
-    public var bytes: Int
-    public var digest: String
-  }
-
-  public var format = 1
-  public var chain: String
-  public var height: Height
-  public var block: String
-  public var stateRoot: String
-  /// Of the newest block.
-  public var time: String
-  /// Height of the newest state that a quorum signed.
-  public var certifiedHeight: Height
-  public var records: Int
-  /// Ascending, without gaps, up to the first block in the copy itself; null for a copy that is complete without.
-  public var history: [Part]?
-  /// With `history`: the oldest of its blocks that the node still had.
-  public var firstHeight: Height?
-  /// The last block in the copy of the account history; null if there is none.
-  public var accountHistoryHeight: Height?
-  /// What the node has and the backup lacks, with the reasons; null for a complete backup.
-  public var missing: [String]?
-}
 
 public enum Backup {
   static let manifestName = "backup.json"
+  static let signatureName = "signature"
   private static let manifestLimit = 1 << 20
 
   /// Copies the ledger of a node, which may run meanwhile, into a new directory, then reads the copy back whole. The copy
   /// appears under its name only when it is verified. `history: false` makes a snapshot: the state and the newest blocks.
+  /// Returns the manifest and the identity that has signed it, which is nil if no key was at hand.
   public static func make(
     configurationPath: String, to directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
-  ) throws -> BackupManifest {
+  ) throws -> (manifest: BackupManifest, signer: String?) {
     let node = try NodeSetup(configurationPath: configurationPath)
     let directory: String = TypedPath.withoutTrailingSlashes(directory)
     guard !FileAccess.exists(directory) else {
@@ -67,8 +38,9 @@ public enum Backup {
       progress(text)
       pace.rest()
     }
-    try finish(partial, manifest, as: directory)
-    return manifest
+    let key = BackupKey(of: node)
+    try finish(partial, manifest, as: directory, key: key, progress)
+    return (manifest, key?.identity.hex)
   }
 
   static let unfinished = ".partial"
@@ -78,13 +50,15 @@ public enum Backup {
     // The node comes first; a service manager may have seen to that already.
     setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
     let ledger = node.configuration.node.home + "/ledger"
-    return try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
+    let store = try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
       do throws(StoreError) {
         return try LMDBStore(reading: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
       } catch {
         throw node.namingGenesis(in: error)
       }
     }
+    try store.requireConfirmed()
+    return store
   }
 
   /// Blocks that a copy without history keeps below its newest certificate.
@@ -96,18 +70,23 @@ public enum Backup {
   ) throws -> BackupManifest {
     progress("copying \(source.path)")
     try FileAccess.makeDirectory(directory, mode: 0o700)
+    let room = BackupRoom(in: directory, beside: node)
+    try room.check()
     let database = NodeHome.databasePath(ledger: directory)
     let accounts = AccountHistoryCopy(from: node.configuration.node.home + "/ledger", to: directory, node)
     var (indexed, missing): (Height?, [String]) = (nil, [])
     func copyAccounts() {
-      do { indexed = try accounts.make(progress) } catch { missing.append("\(error)") }
+      do { indexed = try accounts.make(within: room, progress) } catch { missing.append("\(error)") }
     }
     // First, so that the copy of the ledger has every block after it.
     if node.configuration.api.accountHistory != .off { copyAccounts() }
     if let indexed { accounts.waitForBlock(indexed, in: source) }
     do {
       if history {
-        try source.copy(to: database) { progress("copying: \(DiskSpace.text($0)) written") }
+        try source.copy(to: database) { bytes throws(StoreError) in
+          try room.check()
+          progress("copying: \(DiskSpace.text(bytes)) written")
+        }
       } else {
         let certified = try source.latestCertificate()?.height ?? 0
         var first = min(certified.subtracting(snapshotBlocks) ?? 0, indexed ?? .max)
@@ -115,15 +94,16 @@ public enum Backup {
           missing.append(note)
           first = end
         }
-        try source.copy(to: database, blocksFrom: first) { done, total in
+        try source.copy(to: database, blocksFrom: first) { done, total throws(StoreError) in
+          try room.check()
           progress("copying: \(done) of \(total) blocks")
         }
       }
       // If the node pruned faster, a later copy continues from blocks that a restored node fetches.
-      if let last = indexed, node.genesis.isFetchable, try firstHeight(of: directory, node: node) > last + 1 {
+      if let last = indexed, node.genesis.isFetchable, try firstHeight(of: directory, chain: source.chain) > last + 1 {
         copyAccounts()
       }
-      var manifest = try examine(directory, node: node, progress: progress)
+      var manifest = try examine(directory, chain: source.chain, genesis: node.genesis, progress: progress)
       (manifest.accountHistoryHeight, manifest.missing) = (indexed, missing.isEmpty ? nil : missing)
       return manifest
     } catch let error as StoreError where error.isDamage {
@@ -145,24 +125,28 @@ public enum Backup {
   /// Without a store's advice, which is meant for a node's own ledger.
   static func cause(of error: any Error) -> String { (error as? StoreError)?.message ?? "\(error)" }
 
-  static func firstHeight(of copy: String, node: NodeSetup) throws -> Height {
-    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: copy), chain: node.genesis.chain)
+  static func firstHeight(of copy: String, chain: Digest) throws -> Height {
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: copy), chain: chain)
     defer { store.close() }
     return try store.firstHeight() ?? 0
   }
 
-  /// Gives a verified copy its manifest and its name.
-  static func finish(_ partial: String, _ manifest: BackupManifest, as directory: String) throws {
+  /// Gives a verified copy its manifest, its signature and its name.
+  static func finish(
+    _ partial: String, _ manifest: BackupManifest, as directory: String, key: BackupKey?, _ progress: (String) -> Void
+  ) throws {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .prettyPrinted]
     let text = try encoder.encode(manifest)
     try FileAccess.write([UInt8](text) + [0x0a], to: partial + "/" + manifestName, mode: 0o600)
+    if let key { try StoredBackup(partial).sign(with: key, progress) }
     try FileAccess.move(partial, to: directory)
   }
 
   /// Removes the files that a copy consists of, and nothing else that may lie there.
   static func remove(_ copy: String) {
     unlink(copy + "/" + manifestName)
+    unlink(copy + "/" + signatureName)
     removeDatabase(NodeHome.databasePath(ledger: copy))
     rmdir(copy)
   }
@@ -185,25 +169,26 @@ public enum Backup {
     }
   }
 
-  /// Reads a copy whole. Refuses one whose state no quorum of the genesis signed, unless it holds genesis alone.
+  /// Reads a copy whole. Refuses one that is damaged, or whose votes and certificates do not match its state. That does not
+  /// show the state to be true (BACKUP-1).
   static func examine(
-    _ directory: String, node: NodeSetup, progress: (String) -> Void
+    _ directory: String, chain: Digest, genesis: Genesis?, progress: (String) -> Void
   ) throws -> BackupManifest {
-    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
+    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: chain)
     defer { store.close() }
     let found = try store.verify { done, total in progress("verifying: \(done) of \(total) entries") }
     guard let head = found.head else {
       throw NodeError("the ledger in \(directory) is empty; run the node until it has stored a block")
     }
     let certificate = try store.latestCertificate()
-    if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
+    if let fault = try LedgerCertificate.fault(in: store, genesis: genesis) {
       throw NodeError("\(store.path): \(fault)")
     }
-    if case .broken(let fault) = try EventAudit.run(store, genesis: node.genesis, progress: progress) {
+    if case .broken(let fault) = try EventAudit.run(store, genesis: genesis, progress: progress) {
       throw StoreError(.damaged, "In \(store.path), \(fault).")
     }
     return BackupManifest(
-      chain: node.genesis.chain.hex, height: head.height, block: head.hash.hex, stateRoot: head.stateRoot.hex,
+      chain: chain.hex, height: head.height, block: head.hash.hex, stateRoot: head.stateRoot.hex,
       time: ISO8601.format(head.timestamp), certifiedHeight: certificate?.height ?? 0, records: found.records)
   }
 }

@@ -1,7 +1,7 @@
 // Backups of one ledger over time. Each has the state and the newest blocks in a directory of its own, and names the files
 // that hold the blocks before; those are written once and shared by all later backups:
 //
-//     FOLDER/novation-20260301T030000Z/     backup.json, state/ledger.mdb, state/accounts.mdb
+//     FOLDER/novation-20260301T030000Z/     backup.json, signature, state/ledger.mdb, state/accounts.mdb
 //     FOLDER/history/novation-20260301T030000Z
 //
 // So a backup costs the state and what is new, and an old one can go without breaking another.
@@ -25,6 +25,10 @@ public struct BackupFolder {
     public var reason: String?
     /// What was written for it.
     public var newBytes: Int64
+    /// The identity that has signed it; null if no key was at hand.
+    public var signer: String?
+    /// Older backups that have now been signed.
+    public var signed: [String] = []
     /// Backups that went, the oldest first.
     public var removed: [String] = []
     /// Backups that stay beyond `keep`, with what only they have.
@@ -33,6 +37,7 @@ public struct BackupFolder {
 
   private let path: String
   private let node: NodeSetup
+  private let key: BackupKey?
   private let progress: (String) -> Void
   private var history: String { path + "/" + Self.historyName }
 
@@ -50,7 +55,8 @@ public struct BackupFolder {
     let age = BackupAge(home: node.configuration.node.home)
     age.noteAttempt(at: Clock.wall)
     let pace = Pace()
-    let folder = BackupFolder(path: TypedPath.withoutTrailingSlashes(folder), node: node) { text in
+    let folder = BackupFolder(path: TypedPath.withoutTrailingSlashes(folder), node: node, key: BackupKey(of: node)) {
+      text in
       progress(text)
       pace.rest()
     }
@@ -82,7 +88,9 @@ public struct BackupFolder {
     let partial = directory + Backup.unfinished
     let kept = try source.firstHeight() ?? 0
     var manifest = try Backup.copy(source, to: partial, history: false, node: node, progress: progress)
-    let first = try Backup.firstHeight(of: partial, node: node)
+    let first = try Backup.firstHeight(of: partial, chain: source.chain)
+    let signed = signOlderBackups(by: source)
+    let room = BackupRoom(in: history, beside: node)
     var (parts, reason) = isFull ? (parts: [], reason: nil) : past(of: source, before: first)
     // Reading the history again may have taken hours, in which a pruned node has forgotten more.
     var next = try parts.last.map { $0.lastHeight + 1 } ?? source.firstHeight() ?? first
@@ -90,7 +98,9 @@ public struct BackupFolder {
     var written: HistoryPart?
     while next < first, written == nil {
       do throws(StoreError) {
-        written = try HistoryFile.write(next...first - 1, of: source, to: history + "/" + name) { height in
+        written = try HistoryFile.write(next...first - 1, of: source, to: history + "/" + name) {
+          height throws(StoreError) in
+          try room.check()
           progress("copying blocks: \(height - next + 1) of \(first - next)")
         }
       } catch {
@@ -113,13 +123,20 @@ public struct BackupFolder {
     }
     manifest.history = parts + (written.map { [BackupManifest.Part($0, file: name)] } ?? [])
     manifest.firstHeight = max(kept, manifest.history?.first?.firstHeight ?? first)
-    try Backup.finish(partial, manifest, as: directory)
+    try Backup.finish(partial, manifest, as: directory, key: key, progress)
     let state =
       FileAccess.size(of: NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName)
       + max(0, FileAccess.size(of: AccountHistoryFile(ledger: directory).path))
     return Added(
       backup: manifest, path: directory, isFull: parts.isEmpty, reason: reason,
-      newBytes: state + Int64(written?.bytes ?? 0))
+      newBytes: state + Int64(written?.bytes ?? 0), signer: key?.identity.hex, signed: signed)
+  }
+
+  /// Returns their names. One that is damaged or was altered stays as it is, and `backup verify` says why.
+  private func signOlderBackups(by source: LMDBStore) -> [String] {
+    guard let key else { return [] }
+    var adoption = BackupAdoption(by: source, key: key, progress: progress)
+    return backups.filter { (try? adoption.adopt(StoredBackup(path + "/" + $0))) == true }
   }
 
   /// Backups are named after their second.
@@ -143,8 +160,11 @@ public struct BackupFolder {
       for name in backups.reversed() {
         let backup = try StoredBackup(path + "/" + name, of: node)
         guard backup.manifest.chain == node.genesis.chain.hex else { return ([], "\(name) belongs to another chain") }
-        guard let parts = backup.manifest.history else { return ([], "\(name) is a self-contained backup") }
-        guard let last = parts.last?.lastHeight, parts[0].firstHeight <= oldest else { continue }
+        guard let all = backup.manifest.history else { return ([], "\(name) is a self-contained backup") }
+        guard let last = all.last?.lastHeight, all[0].firstHeight <= oldest else { continue }
+        // BACKUP-4: a file goes once the node has pruned all its blocks, or the folder would grow for ever.
+        let start = node.configuration.ledger.history == .pruned ? oldest : 0
+        let parts = all.filter { $0.lastHeight >= start }
         guard parts.count < Self.partsMax else {
           return ([], "the history has \(parts.count) files; the limit is \(Self.partsMax)")
         }
@@ -153,11 +173,13 @@ public struct BackupFolder {
         guard try source.events(at: last + 1) != nil else {
           return ([], "the node has pruned the blocks after \(last)")
         }
-        _ = try backup.verifiedHistory(progress)
+        _ = try backup.verifiedHistory(from: start, progress)
         // A sole validator that was restored has made other blocks at the same heights.
         guard try backup.hashOfBlock(at: last + 1) == source.block(at: last + 1)?.hash else {
           return ([], "\(name) has other blocks than this ledger")
         }
+        // The new signature would cover that backup's files too.
+        if let key, !backup.isManifestSigned(by: key.identity) { return ([], "this host has not signed \(name)") }
         return (parts, nil)
       }
       return ([], nil)
@@ -186,7 +208,7 @@ public struct BackupFolder {
     return PathProblem.foreignFiles(named: names, in: TypedPath.withoutTrailingSlashes(path))
   }
 
-  private static func isName(_ name: String) -> Bool { name.wholeMatch(of: /novation-[0-9]{8}T[0-9]{6}Z/) != nil }
+  static func isName(_ name: String) -> Bool { name.wholeMatch(of: /novation-[0-9]{8}T[0-9]{6}Z/) != nil }
 
   /// What a failed or interrupted backup has left.
   private func removeUnfinished() {

@@ -33,7 +33,9 @@ struct BackupRotation {
     // A node that has lost data makes complete backups of what is left.
     spare("newer blocks", loss: { Height.max - $0.manifest.height }, verify: { try $0.verifyLedger(progress) })
     if node.configuration.api.accountHistory != .off {
-      spare("older account history", loss: { try $0.accountHistoryStart() }, verify: { try $0.verifyAccountHistory() })
+      spare(
+        "older account history", loss: { try $0.accountHistoryStart() },
+        verify: { try $0.verifyAccountHistory(progress) })
     }
     if node.configuration.ledger.history == .full {
       spare("older blocks", loss: { try $0.oldestBlock() }, verify: { _ = try $0.verifiedHistory(progress) })

@@ -14,10 +14,10 @@ enum EventAudit {
   /// The ledger has no block that has events.
   case none
 
-  static func run(_ store: LMDBStore, genesis: Genesis, progress: (String) -> Void) throws -> EventAudit {
+  static func run(_ store: LMDBStore, genesis: Genesis?, progress: (String) -> Void) throws -> EventAudit {
     guard let (head, last) = try newest(store), let first = try store.firstHeight() else { return .none }
     // The block at which a ledger begins (genesis, or a checkpoint) may have none.
-    let begin = max(first, genesis.base) + 1
+    let begin = max(first, genesis?.base ?? 0) + 1
     guard begin <= head else { return .none }
     var known: Digest?
     for height in begin...head {

@@ -10,23 +10,27 @@ import Primitives
 import Storage
 
 extension Backup {
-  /// Puts a copy in the place of a stopped node's ledger, after reading it whole, with the history that it names, and holding
-  /// its certificate against the genesis. What was there is kept beside it, but for the journal: that stays the node's. Gives the
-  /// manifest, that path, and what could not be restored.
+  /// Puts a copy in the place of a stopped node's ledger, after reading it whole, with the history that it names, and
+  /// finding what vouches for it (BACKUP-1). What was there is kept beside it, but for the journal: that stays the node's. Gives
+  /// the manifest, that path, what could not be restored, and the voucher, which is nil if the node will start unconfirmed.
   ///
   /// `history: false` leaves out what the copy does not have itself: the node then begins with the newest blocks.
   public static func restore(
-    configurationPath: String, from directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
-  ) throws -> (manifest: BackupManifest, kept: String?, warnings: [String]) {
+    configurationPath: String, from directory: String, history: Bool = true, vouchers: BackupVouchers,
+    progress: (String) -> Void = { _ in }
+  ) throws -> (manifest: BackupManifest, kept: String?, warnings: [String], voucher: String?) {
     let node = try NodeSetup(configurationPath: configurationPath)
     let home = node.configuration.node.home
     let ledger = home + "/ledger"
     try checkPlaces(backup: directory, home: home)
     // Asked again after the copy, which may take hours.
     try refuseIfRunning(ledger, node)
+    let point = try vouchers.trustPoint(chain: node.genesis.chain, for: node)
     let backup = try StoredBackup(directory, of: node)
     try backup.verifyLedger(progress)
-    // A folder keeps the blocks that its node has pruned, and they may not fit that node's disk.
+    let verdict = try vouchers.verdict(on: backup, for: node, progress)
+    guard verdict != .unvouched else { throw NodeError(vouchers.lack(of: backup, for: node)) }
+    // A history file may begin with blocks that its node has pruned, and they may not fit that node's disk.
     let first = node.configuration.ledger.history == .pruned ? backup.manifest.firstHeight ?? 0 : 0
     let past = history ? try backup.verifiedHistory(from: first, progress) : []
     var warnings = (backup.manifest.missing ?? []).map { "this backup is incomplete. \($0)" }
@@ -49,13 +53,18 @@ extension Backup {
           progress("writing blocks: \(done) of \(total)")
         }
       }
-      guard try examine(fresh, node: node, progress: progress).block == backup.manifest.block else {
+      let restored = try examine(fresh, chain: backup.chain, genesis: node.genesis, progress: progress)
+      guard restored.block == backup.manifest.block, restored.stateRoot == backup.manifest.stateRoot else {
         throw NodeError("the restored ledger does not match the backup's manifest; use another backup")
       }
       do { try node.checkMapSize(ledger: fresh) } catch  where !past.isEmpty {
         throw NodeError("\(error)\n--without-history restores only the state and the newest blocks")
       }
-      warnings += restoreAccountHistory(from: backup, present: ledger, into: fresh, node, progress)
+      try record(verdict, invitedTo: point, in: fresh, node, progress)
+      let isInvited = verdict == .invited || verdict == .beforeInvitation
+      warnings += restoreAccountHistory(
+        from: backup, isTrusted: !isInvited, present: ledger, into: fresh, node, progress)
+      try vouchers.invitation?.install(besideGenesis: node.configuration.node.genesis)
     } catch {
       remove(fresh)
       throw error
@@ -75,7 +84,21 @@ extension Backup {
     }
     FileAccess.give(fresh, toOwnerOf: home)
     try FileAccess.move(fresh, to: ledger)
-    return (backup.manifest, kept, warnings)
+    return (backup.manifest, kept, warnings, verdict.voucher)
+  }
+
+  /// Unless a signature covers all of a restored ledger, checks its headers and replaces what it says about its own trust.
+  private static func record(
+    _ verdict: BackupTrust.Verdict, invitedTo point: TrustPoint?, in ledger: String, _ node: NodeSetup,
+    _ progress: (String) -> Void
+  ) throws {
+    if case .signed = verdict { return }
+    let store = try LMDBStore(
+      path: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain, opening: .existing)
+    defer { store.close() }
+    try HeaderAudit.run(store, progress: progress)
+    if verdict == .beforeInvitation { try store.commit(TrustNote.unconfirmed.commit) }
+    if verdict == .invited, let point { try store.commit(TrustNote.confirmed(by: point.block).commit) }
   }
 
   /// Puts a stopped node's ledger aside, so that the node fetches the chain from its peers when it starts. The journal stays,
@@ -98,14 +121,22 @@ extension Backup {
   /// The node's own file is better if it is newer and goes back as far. A file that is ahead of the ledger serves only where
   /// peers supply the blocks that it covers. The ledger matters more, so failures are returned as warnings.
   private static func restoreAccountHistory(
-    from backup: StoredBackup, present ledger: String, into fresh: String, _ node: NodeSetup,
+    from backup: StoredBackup, isTrusted: Bool, present ledger: String, into fresh: String, _ node: NodeSetup,
     _ progress: (String) -> Void
   ) -> [String] {
     var warnings: [String] = []
     var saved: HistoryCoverage?
     do {
-      try backup.verifyAccountHistory()
+      try backup.verifyAccountHistory(progress)
       saved = try AccountHistoryFile(ledger: backup.directory).coverage(chain: node.genesis.chain)
+      if saved != nil, !isTrusted {
+        saved = nil
+        warnings.append(
+          """
+          the backup's account history is left out, because an invitation vouches only for the state. The node rebuilds it from \
+          the blocks that it has. If you trust the backup's files, restore it with --signer, or with --block and --state-root
+          """)
+      }
     } catch {
       warnings.append("the backup's account history is left out: \(cause(of: error)) Another backup may have it.")
     }
@@ -128,14 +159,18 @@ extension Backup {
       let path: String = TypedPath.withoutTrailingSlashes(directory) + "/" + newest
       throw NodeError("\(directory) is a folder of backups; name one of them, such as the newest: --from \(path)")
     }
-    for file in [directory + "/" + manifestName, NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName] {
-      guard var problem = PathProblem.find(at: file, type: .regular, access: R_OK) else { continue }
-      if problem.kind == .absent { problem.remedy = "give --from a complete directory created by `novation backup`" }
-      if problem.kind == .foreign { problem.remedy = "run this with sudo, or as the owner of the backup" }
-      throw NodeError("cannot read the backup: \(problem.text)")
-    }
+    try requireFiles(of: directory)
     if let problem = PathProblem.find(creating: home + "/ledger.restoring") {
       throw NodeError("cannot restore into \(home): \(problem.text)")
+    }
+  }
+
+  static func requireFiles(of directory: String) throws {
+    for file in [directory + "/" + manifestName, NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName] {
+      guard var problem = PathProblem.find(at: file, type: .regular, access: R_OK) else { continue }
+      if problem.kind == .absent { problem.remedy = "give a complete directory created by `novation backup`" }
+      if problem.kind == .foreign { problem.remedy = "run this with sudo, or as the owner of the backup" }
+      throw NodeError("cannot read the backup: \(problem.text)")
     }
   }
 

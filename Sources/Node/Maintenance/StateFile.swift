@@ -112,6 +112,17 @@ public enum StateFile {
     dropsPayments: Bool = false, isLedgerOnly: Bool = false
   ) throws -> StateReport {
     let node = try NodeSetup(configurationPath: configurationPath)
+    let (state, report) = try lastState(of: node, before: time, base: base, isLedgerOnly: isLedgerOnly)
+    if dropsPayments || report.droppedPayments?.isEmpty != false {
+      try FileAccess.write(state.wireBytes, to: path, mode: 0o600, isNew: true)
+    }
+    return report
+  }
+
+  /// What `export` writes, and its report.
+  static func lastState(
+    of node: NodeSetup, before time: Timestamp? = nil, base: String? = nil, isLedgerOnly: Bool = false
+  ) throws -> (state: ExportedState, report: StateReport) {
     let store = try openLedger(of: node)
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) { throw NodeError(fault) }
@@ -123,9 +134,6 @@ public enum StateFile {
     if let fault = state.fault(anchor: anchor, scheme: .ed25519) {
       throw NodeError("the state in this node's ledger is damaged: \(fault)")
     }
-    if dropsPayments || earlier?.droppedPayments.isEmpty != false {
-      try FileAccess.write(state.wireBytes, to: path, mode: 0o600, isNew: true)
-    }
     var report = StateReport(state, checkedBy: "the ledger")
     report.droppedBlocks = earlier?.droppedBlocks
     report.droppedPayments = earlier?.droppedPayments.map(StateReport.Payment.init)
@@ -134,7 +142,7 @@ public enum StateFile {
       underlyings: node.genesis.market.underlyings)
     report.warnings = ledger.omissions
     if earlier == nil { report.warnings += ledger.warnings }
-    return report
+    return (state, report)
   }
 
   /// RESUME-8: after a backup has replaced the ledger that is now at `kept`. Nil with four validators or more, whose peers supply
@@ -183,11 +191,14 @@ public enum StateFile {
     return try replay(from: first)
   }
 
+  /// Refuses an unconfirmed ledger, which can vouch for nothing.
   static func openLedger(of node: NodeSetup) throws -> LMDBStore {
-    try openLedger(node.configuration.node.home + "/ledger", chain: node.genesis.chain)
+    let store = try openLedger(node.configuration.node.home + "/ledger", chain: node.genesis.chain)
+    try store.requireConfirmed()
+    return store
   }
 
-  private static func openLedger(_ ledger: String, chain: Digest) throws -> LMDBStore {
+  static func openLedger(_ ledger: String, chain: Digest) throws -> LMDBStore {
     try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
       try LMDBStore(atRest: NodeHome.databasePath(ledger: ledger), chain: chain)
     }
@@ -202,21 +213,27 @@ public enum StateFile {
   /// node's ledger of the former chain contradicts is refused all the same, and one that it cannot confirm gets a warning.
   ///
   /// `isNew`: the operator knows that the new chain has made no block yet.
-  public static func restore(
-    configurationPath: String, from path: String, isNew: Bool = false
-  ) throws -> (
-    height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool, report: ResumptionReport, warnings: [String]
-  ) {
+  public static func restore(configurationPath: String, from path: String, isNew: Bool = false) throws -> Restored {
     let node = try NodeSetup(configurationPath: configurationPath)
+    return try restore(load(path), named: path, into: node, isNew: isNew)
+  }
+
+  public typealias Restored = (
+    height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool, report: ResumptionReport, warnings: [String]
+  )
+
+  static func require(_ state: ExportedState, named path: String, isResumedAt point: ResumePoint) throws {
+    guard state.resumePoint != point else { return }
+    throw NodeError(
+      "\(path) is damaged or another state: the genesis resumes block \(point.height) with root \(point.stateRoot.hex)")
+  }
+
+  static func restore(_ state: ExportedState, named path: String, into node: NodeSetup, isNew: Bool) throws -> Restored
+  {
     let identity = try node.loadIdentityFile().file.publicKey
-    let state = try load(path)
     var warnings: [String] = []
     if let point = node.genesis.resume {
-      guard state.resumePoint == point else {
-        throw NodeError(
-          "\(path) is damaged or another state: the genesis resumes block \(point.height) with root \(point.stateRoot.hex)"
-        )
-      }
+      try require(state, named: path, isResumedAt: point)
       warnings = try checkAgainstFormerLedger(state, root: point.stateRoot, name: path, node)
     }
     return try FileAccess.asOwner(of: node.configuration.node.home) {
@@ -225,13 +242,14 @@ public enum StateFile {
     }
   }
 
-  /// Returns the warnings. A ledger that does not open, or is of another chain, says nothing about the state.
+  /// Returns the warnings. A ledger that does not open, is unconfirmed or is of another chain says nothing about the state.
   private static func checkAgainstFormerLedger(_ state: ExportedState, root: Digest, name: String, _ node: NodeSetup)
     throws -> [String]
   {
     let ledger = node.configuration.node.home + "/ledger"
     guard let former = try? openLedger(ledger, chain: state.chain) else { return [] }
     defer { former.close() }
+    guard (try? former.requireConfirmed()) != nil else { return [] }
     if let contradiction = try? state.contradiction(in: former, root: root) {
       throw NodeError(
         """
@@ -258,7 +276,13 @@ public enum StateFile {
   ) throws -> (height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool) {
     let home = node.configuration.node.home
     let (ledger, fresh) = (home + "/ledger", home + "/ledger.resuming")
-    let isFirst = try isFirstStart(ledger, node, identity) || isNew
+    let isFirst: Bool
+    do {
+      isFirst = try isFirstStart(of: node, identity) || isNew
+    } catch let error as StoreError where error.isDamage && isNew {
+      // A damaged ledger is a reason to resume, and it is kept like any other.
+      isFirst = true
+    }
     guard !FileAccess.exists(fresh) else {
       throw NodeError("\(fresh) is left over from an unfinished attempt; remove it")
     }
@@ -290,7 +314,8 @@ public enum StateFile {
 
   /// Whether this node cannot have voted on the new chain: there is the ledger of the former one, or a journal that nothing was
   /// ever written to. A disk that was lost is no proof. Refuses a node that has begun.
-  private static func isFirstStart(_ ledger: String, _ node: NodeSetup, _ identity: PublicKey) throws -> Bool {
+  static func isFirstStart(of node: NodeSetup, _ identity: PublicKey) throws -> Bool {
+    let ledger = node.configuration.node.home + "/ledger"
     let database = NodeHome.databasePath(ledger: ledger)
     if FileAccess.exists(database + "/" + LMDBStore.fileName) {
       do {

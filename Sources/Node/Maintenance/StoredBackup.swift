@@ -6,29 +6,43 @@ import Ledger
 import Node
 import Platform
 import Primitives
+import Sodium
 import Storage
+import Wire
 
 struct StoredBackup {
   let directory: String
   let manifest: BackupManifest
-  private let node: NodeSetup
+  /// The node's chain, or without a node the one that the manifest names.
+  let chain: Digest
+  private let node: NodeSetup?
 
-  init(_ directory: String, of node: NodeSetup) throws {
+  init(_ directory: String, of node: NodeSetup? = nil) throws {
     (self.directory, self.node) = (directory, node)
     manifest = try Backup.manifest(in: directory)
+    guard let chain = node?.genesis.chain ?? Digest(hex: manifest.chain) else {
+      throw NodeError("\(directory)/\(Backup.manifestName) does not name a chain; use another backup")
+    }
+    self.chain = chain
   }
 
+  private var signaturePath: String { directory + "/" + Backup.signatureName }
+  private var ledgerPath: String { NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName }
   private var manifestPath: String { directory + "/" + Backup.manifestName }
   private var accounts: AccountHistoryFile { AccountHistoryFile(ledger: directory) }
 
   func oldestBlock() throws -> Height {
-    try manifest.history?.first?.firstHeight ?? Backup.firstHeight(of: directory, node: node)
+    try manifest.history?.first?.firstHeight ?? Backup.firstHeight(of: directory, chain: chain)
   }
 
-  func accountHistoryStart() throws -> Height? { try accounts.coverage(chain: node.genesis.chain)?.start }
+  func accountHistoryStart() throws -> Height? { try accounts.coverage(chain: chain)?.start }
+
+  func openLedger() throws -> LMDBStore {
+    try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: chain)
+  }
 
   func hashOfBlock(at height: Height) throws -> Digest? {
-    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)
+    let store = try openLedger()
     defer { store.close() }
     return try store.block(at: height)?.hash
   }
@@ -36,11 +50,11 @@ struct StoredBackup {
   func verifyLedger(_ progress: (String) -> Void) throws {
     var found: BackupManifest
     do {
-      found = try Backup.examine(directory, node: node, progress: progress)
+      found = try Backup.examine(directory, chain: chain, genesis: node?.genesis, progress: progress)
     } catch let error as StoreError where error.isDamage {
       throw NodeError("\(error.message) Use another backup.", isUnreadable: error.isUnreadable)
     } catch let error as StoreError {
-      throw node.namingGenesis(in: error)
+      throw node?.namingGenesis(in: error) ?? error
     }
     (found.history, found.firstHeight) = (manifest.history, manifest.firstHeight)
     (found.accountHistoryHeight, found.missing) = (manifest.accountHistoryHeight, manifest.missing)
@@ -51,23 +65,66 @@ struct StoredBackup {
     }
   }
 
-  func verifyAccountHistory() throws {
+  func verifyAccountHistory(_ progress: (String) -> Void) throws {
     guard accounts.exists || manifest.accountHistoryHeight == nil else {
       throw NodeError("\(accounts.path) is missing.")
     }
-    try accounts.verify(chain: node.genesis.chain, isAtRest: true)
+    try accounts.verify(chain: chain, isAtRest: true)
+    if let signed = try signature(), try signed.accounts != digest(of: accounts.path, progress) {
+      throw NodeError("\(accounts.path) was altered after it was signed.")
+    }
   }
 
-  /// The files of the blocks from `start` up to those in the backup's own ledger, each read whole.
-  func verifiedHistory(from start: Height = 0, _ progress: (String) -> Void) throws -> [(
-    path: String, part: HistoryPart
-  )] {
+  // MARK: Signature
+
+  func sign(with key: BackupKey, _ progress: (String) -> Void) throws {
+    let signature = key.sign(
+      manifest: manifest.digest, ledger: try digest(of: ledgerPath, progress),
+      accounts: try digest(of: accounts.path, progress))
+    try FileAccess.write(signature.wireBytes, to: signaturePath, mode: 0o600)
+  }
+
+  /// Nil if there is no such file.
+  func signature() throws -> BackupSignature? {
+    guard FileAccess.exists(signaturePath) else { return nil }
+    let bytes = try FileAccess.read(signaturePath, limit: 1024)
+    guard let signature = try? WireReader.decode(BackupSignature.self, from: bytes),
+      signature.signer(scheme: .ed25519) != nil
+    else {
+      throw NodeError(
+        "\(signaturePath) is damaged; use another backup, or remove that file to treat this one as unsigned")
+    }
+    return signature
+  }
+
+  /// Reads neither store. The manifest has the digests of the history files, so a new backup may build on those.
+  func isManifestSigned(by identity: PublicKey) -> Bool {
+    (try? signature()).map { $0.manifest == manifest.digest && $0.signer(scheme: .ed25519) == identity } == true
+  }
+
+  /// The identity that has signed the manifest and the ledger; nil for an unsigned backup. Throws if either has changed since.
+  func verifiedSigner(_ progress: (String) -> Void) throws -> PublicKey? {
+    guard let signature = try signature() else { return nil }
+    guard signature.manifest == manifest.digest, try signature.ledger == digest(of: ledgerPath, progress) else {
+      throw NodeError("\(directory) was altered after it was signed; use another backup")
+    }
+    return signature.signer(scheme: .ed25519)
+  }
+
+  private func digest(of path: String, _ progress: (String) -> Void) throws -> Digest {
+    try FileDigest.of(path) { progress("hashing \(FilePaths.name(of: path)): \(DiskSpace.text($0))") } ?? .zero
+  }
+
+  // MARK: History
+
+  /// The files of the blocks from `start` up to those in the backup's own ledger.
+  func historyFiles(from start: Height = 0) throws -> [(path: String, part: HistoryPart)] {
     let entries = manifest.history ?? []
     let named = FilePaths.resolve("../\(BackupFolder.historyName)", in: FilePaths.absolute(directory))
     // A link such as `latest` has the history beside its target.
     let real = directory + "/../" + BackupFolder.historyName
     let folder = entries.contains { FileAccess.exists(real + "/" + $0.file) } ? real : named
-    let first = try Backup.firstHeight(of: directory, node: node)
+    let first = try Backup.firstHeight(of: directory, chain: chain)
     let starts = entries.map(\.firstHeight) + [first]
     let parts = entries.compactMap(\.content)
     guard parts.map({ $0.last + 1 }) == Array(starts.dropFirst()),
@@ -75,7 +132,14 @@ struct StoredBackup {
     else {
       throw NodeError("\(manifestPath) does not list valid history files up to block \(first); use another backup")
     }
-    let files = zip(entries, parts).filter { $1.last >= start }.map { (path: folder + "/" + $0.file, part: $1) }
+    return zip(entries, parts).filter { $1.last >= start }.map { (path: folder + "/" + $0.file, part: $1) }
+  }
+
+  /// The same, each read whole.
+  func verifiedHistory(from start: Height = 0, _ progress: (String) -> Void) throws -> [(
+    path: String, part: HistoryPart
+  )] {
+    let files = try historyFiles(from: start)
     for (index, file) in files.enumerated() {
       do throws(StoreError) {
         try HistoryFile.verify(file.part, at: file.path) { _ in

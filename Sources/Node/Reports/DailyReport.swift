@@ -30,6 +30,7 @@ public struct DailyReport {
         throw node.namingGenesis(in: error)
       }
     }
+    try store.requireConfirmed()
     (genesis, self.progress) = (node.genesis, progress)
   }
 

@@ -16,6 +16,8 @@ public struct LedgerForecast: Codable, Sendable {
   @Nullable public var daysLeft: Double?
   /// The file size at which retention stops growth; null without retention, or if that size exceeds the limit.
   @Nullable public var plateauBytes: Int64?
+  /// How fast other files, such as backups, fill the ledger's disk; null unless that shortens `daysLeft`.
+  @Nullable public var otherGrowthBytesPerDay: Int64?
 
   public init(
     fileBytes: Int64, liveBytes: Int64, limitBytes: Int64, limitedBy: Limit, growthBytesPerDay: Int64? = nil,
@@ -28,5 +30,6 @@ public struct LedgerForecast: Codable, Sendable {
     self.growthBytesPerDay = growthBytesPerDay
     self.daysLeft = daysLeft
     self.plateauBytes = plateauBytes
+    otherGrowthBytesPerDay = nil
   }
 }

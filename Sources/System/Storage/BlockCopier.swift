@@ -38,7 +38,7 @@ struct BlockCopier {
     return true
   }
 
-  mutating func finish(step: () -> Void) throws(StoreError) {
+  mutating func finish(step: () throws(StoreError) -> Void) throws(StoreError) {
     try flush()
     try places.finish(step: step)
   }
@@ -84,7 +84,7 @@ private struct SortedIndex {
     buckets[number].removeAll(keepingCapacity: true)
   }
 
-  func finish(step: () -> Void) throws(StoreError) {
+  func finish(step: () throws(StoreError) -> Void) throws(StoreError) {
     var entries: [(key: [UInt8], value: [UInt8])] = []
     func write() throws(StoreError) {
       try target.write { (transaction) throws(StoreError) in
@@ -92,7 +92,7 @@ private struct SortedIndex {
         try transaction.put(.transactions, entries, .replace)
       }
       entries = []
-      step()
+      try step()
     }
     for (number, rest) in buckets.enumerated() {
       let bytes = (try scratch.read(UInt32(number)) ?? []) + rest

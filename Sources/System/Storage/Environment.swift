@@ -318,7 +318,7 @@ final class Environment: @unchecked Sendable {
 
   /// Writes a compact copy into a new file, in one consistent view. `wrote` is told how many bytes are durable, every few
   /// megabytes; what it takes its time with is not written meanwhile.
-  func copy(to target: String, wrote: (Int) -> Void) throws(StoreError) {
+  func copy(to target: String, wrote: (Int) throws(StoreError) -> Void) throws(StoreError) {
     try followingGrowth { () throws(StoreError) in
       // LMDB copies as many pages of a large value as the first one says, and its threads cannot guard their reads.
       try checkPages(.values)
@@ -336,7 +336,7 @@ final class Environment: @unchecked Sendable {
         try file.synchronise(metadata: false)
         file.dropFromCache()
         written += bytes.count
-        wrote(written)
+        try wrote(written)
       }
       let code = copy.finish()
       // A page that became unreadable since the check fails the write that it was handed to. This finds the page.

@@ -83,7 +83,8 @@ public enum HistoryFile {
   /// Writes the blocks of a store into a new file, and reads it back from the disk. `progress` is told the last height that
   /// is done. Throws `missing` if the store has forgotten one of them.
   public static func write(
-    _ heights: ClosedRange<Height>, of store: LMDBStore, to path: String, progress: (Height) -> Void = { _ in }
+    _ heights: ClosedRange<Height>, of store: LMDBStore, to path: String,
+    progress: (Height) throws(StoreError) -> Void = { _ in }
   ) throws(StoreError) -> HistoryPart {
     let file = try PosixFile.create(path)
     var (end, runBytes, unsynced) = (0, 0, 0)
@@ -104,12 +105,13 @@ public enum HistoryFile {
       try file.synchronise(metadata: isLast)
       file.dropFromCache()
       unsynced = 0
-      progress(height)
+      try progress(height)
     }
     try PosixFile.synchroniseDirectory(of: path)
     let part = HistoryPart(first: heights.lowerBound, last: heights.upperBound, bytes: end, digest: digest.finish())
-    try verify(part, at: path) { _ in progress(part.last) }
-    try decode(part, at: path) { progress(part.last) }
+    // Nothing more is written, so nothing needs to be stopped.
+    try verify(part, at: path) { _ in try? progress(part.last) }
+    try decode(part, at: path) { try? progress(part.last) }
     return part
   }
 
@@ -142,6 +144,20 @@ public enum HistoryFile {
       guard bytes >= stepBytes else { return }
       bytes = 0
       step()
+    }
+  }
+
+  /// Throws `damaged` unless each of the file's blocks that `store` still has is the same there. Certificates are left out,
+  /// since a ledger may have replaced them. `step` is called every thousand blocks.
+  public static func compare(_ part: HistoryPart, at path: String, with store: LMDBStore, step: () -> Void)
+    throws(StoreError)
+  {
+    try read(part, at: path) { (past) throws(StoreError) in
+      let height = past.block.height
+      if height % 1000 == 0 { step() }
+      guard try !store.contradicts(past.block, events: past.events) else {
+        throw damage(path, "has another block \(height) than the ledger")
+      }
     }
   }
 

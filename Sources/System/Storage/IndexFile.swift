@@ -21,7 +21,7 @@ public final class IndexFile: Sendable {
   }
 
   /// Writes a compact, consistent copy, which appears only after every value in it has been read back.
-  public func copy(to target: String, wrote: (_ bytes: Int) -> Void) throws(StoreError) {
+  public func copy(to target: String, wrote: (_ bytes: Int) throws(StoreError) -> Void) throws(StoreError) {
     let temporary = target + ".new"
     defer { PosixFile.remove(temporary) }
     try environment.copy(to: temporary, wrote: wrote)

@@ -6,7 +6,8 @@ public import Primitives
 extension LMDBStore {
   /// Writes a compact, consistent copy into a directory, from which a store can be opened. The copy appears whole or not at
   /// all. Nothing waits for it. `wrote` is told the bytes that are written, every few megabytes.
-  public func copy(to directory: String, wrote: (_ bytes: Int) -> Void = { _ in }) throws(StoreError) {
+  public func copy(to directory: String, wrote: (_ bytes: Int) throws(StoreError) -> Void = { _ in }) throws(StoreError)
+  {
     let target = try Self.place(in: directory)
     let temporary = target + ".new"
     do throws(StoreError) {
@@ -37,7 +38,7 @@ extension LMDBStore {
   /// `progress` is told the blocks that are done and all. After an error the directory holds no ledger that can be used.
   public func copy(
     to directory: String, blocksFrom first: Height, after history: [(path: String, part: HistoryPart)] = [],
-    progress: (_ done: Height, _ total: Height) -> Void = { _, _ in }
+    progress: (_ done: Height, _ total: Height) throws(StoreError) -> Void = { _, _ in }
   ) throws(StoreError) {
     _ = try Self.place(in: directory)
     let copy = try LMDBStore(path: directory, chain: chain, opening: .new)
@@ -59,15 +60,16 @@ extension LMDBStore {
           if history.isEmpty, first > 0, isRepetition(hash, at: height, in: view) { continue }
           try copier.index(hash, at: TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index)))
         }
-        if try copier.add(past) { progress(height - first + 1, total) }
+        if try copier.add(past) { try progress(height - first + 1, total) }
       }
       for (path, part) in history where part.last >= first { try HistoryFile.read(part, at: path, add) }
       for height in stride(from: max(first, oldest), through: head.height, by: 1) {
         try add(past(at: height, in: view))
       }
-      try copier.finish { progress(total, total) }
-      try copyTable(.records, from: view, to: copy)
-      try copyTable(.notes, from: view, to: copy)
+      func step() throws(StoreError) { try progress(total, total) }
+      try copier.finish(step: step)
+      try copyTable(.records, from: view, to: copy, step: step)
+      try copyTable(.notes, from: view, to: copy, step: step)
     }
   }
 
@@ -102,7 +104,9 @@ extension LMDBStore {
     }
   }
 
-  private func copyTable(_ table: Schema, from view: Transaction, to copy: LMDBStore) throws(StoreError) {
+  private func copyTable(
+    _ table: Schema, from view: Transaction, to copy: LMDBStore, step: () throws(StoreError) -> Void
+  ) throws(StoreError) {
     var next: [UInt8]? = []
     while let start = next {
       next = try copy.environment.write { (target) throws(StoreError) in
@@ -118,6 +122,7 @@ extension LMDBStore {
         }
         return rest
       }
+      try step()
     }
   }
 

@@ -39,6 +39,17 @@ extension LMDBStore {
     }
   }
 
+  /// Whether this ledger has another block, or other events, at that height. Proofs and signatures differ between honest copies.
+  public func contradicts(_ other: StoredBlock, events: [UInt8]?) throws(StoreError) -> Bool {
+    guard let own = try block(at: other.height) else { return false }
+    // The block at which a state sync began has neither receipts nor events.
+    guard let ownEvents = try self.events(at: other.height), let events else {
+      return own.hash != other.hash || own.stateRoot != other.stateRoot
+    }
+    return own.hash != other.hash || own.stateRoot != other.stateRoot || own.timestamp != other.timestamp
+      || own.transactions != other.transactions || own.receipts != other.receipts || ownEvents != events
+  }
+
   /// The highest of these blocks that is too damaged to be copied. `step` is called every thousand blocks.
   public func lastDamaged(in heights: Range<Height>, step: () -> Void) -> (height: Height, error: StoreError)? {
     for height in heights.reversed() {

@@ -1,4 +1,4 @@
-// The options with which an operator vouches for an exported state that no ledger or signature at hand can confirm.
+// The options with which an operator vouches for a state or a backup that no ledger or signature at hand can confirm.
 
 import ArgumentParser
 package import Primitives
@@ -6,10 +6,10 @@ package import Primitives
 /// The state root does not cover the block's header, from which a resumed chain takes its time. So both hashes are needed.
 package struct NamedStateOptions: ParsableArguments {
   @Option(
-    help: "For an exported state: its block's hash, from operators whom you trust. Needs --state-root.",
+    help: "For an exported state or a backup: its block's hash, from operators whom you trust. Needs --state-root.",
     transform: IDArgument.read)
   var block: String?
-  @Option(help: "For an exported state: its root, from the same operators. Needs --block.", transform: IDArgument.read)
+  @Option(help: "Its state root, from the same operators. Needs --block.", transform: IDArgument.read)
   var stateRoot: String?
 
   package init() {}

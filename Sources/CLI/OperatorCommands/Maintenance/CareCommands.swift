@@ -1,4 +1,4 @@
-// `novation doctor`, `backup`, `snapshot`, `restore`, `prune`: care of a node's ledger.
+// `novation doctor`, `restore`, `prune`: care of a node's ledger.
 
 import ArgumentParser
 import CommandKit
@@ -65,103 +65,13 @@ struct DoctorCommand: AsyncParsableCommand {
   }
 }
 
-struct BackupCommand: ParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "backup", abstract: "Back up a node's ledger and verify the copy; the node may be running.",
-    discussion: """
-      --to creates one self-contained backup. --into adds a timestamped incremental backup to a directory: it \
-      writes the state and the new blocks, verifies and shares older block files with the previous backup, and \
-      removes the oldest backups beyond --keep. If part of the node's data is damaged, the rest is copied where \
-      possible, no complete backup is removed, and the command fails. A backup contains no keys and no journal, \
-      so a restored node cannot vote twice. Back up the identity key separately.
-      """)
-
-  @OptionGroup var node: ConfigOption
-  @Option(name: .customLong("to"), help: "Directory to create; it must not exist.", completion: .directory)
-  var target: String?
-  @Option(name: .customLong("into"), help: "Directory of incremental backups.", completion: .directory) var folder:
-    String?
-  @Option(help: "Backups to keep in --into. (default: 7)") var keep: Int?
-  @Flag(help: "Make a full backup that shares no files with earlier ones in --into.") var full = false
-  @OptionGroup var json: JSONFlag
-
-  func validate() throws {
-    if (target == nil) == (folder == nil) { throw ValidationError("Give either --to or --into.") }
-    if target != nil, full || keep != nil { throw ValidationError("--full and --keep need --into.") }
-    if let keep, !(1...10_000).contains(keep) {
-      throw ValidationError("--keep is \(keep), but must be from 1 to 10000.")
-    }
-  }
-
-  func run() throws {
-    let progress = Progress("backup")
-    if let target {
-      let manifest = try cared(progress) {
-        try Backup.make(configurationPath: node.path, to: target) { progress.update($0) }
-      }
-      if json.json { Terminal.output.line(JSONText.render(manifest)) } else { report(manifest, target) }
-      return try requireComplete(manifest, at: target, config: node.path)
-    }
-    for problem in BackupFolder.foreignFiles(in: folder ?? "") { Terminal.warn(problem.text) }
-    let added = try cared(progress) {
-      try BackupFolder.add(configurationPath: node.path, to: folder ?? "", isFull: full, keep: keep ?? 7) {
-        progress.update($0)
-      }
-    }
-    if json.json { Terminal.output.line(JSONText.render(added)) } else { report(added) }
-    try requireComplete(added.backup, at: added.path, config: node.path)
-  }
-
-  private func report(_ added: BackupFolder.Added) {
-    report(added.backup, added.path)
-    let size = "\(HumanText.count((added.newBytes + 999_999) / 1_000_000)) MB"
-    let kind = added.isFull ? "a full backup" : "older history is shared with earlier backups"
-    Terminal.output.line("written: \(size), \(kind)" + (added.reason.map { " (\(printable($0)))" } ?? ""))
-    if !added.removed.isEmpty { Terminal.output.line("removed: \(added.removed.joined(separator: " "))") }
-    for (name, what) in added.spared.sorted(by: <) {
-      Terminal.output.line("kept beyond --keep: \(name), which has \(what)")
-    }
-  }
-
-  private func report(_ manifest: BackupManifest, _ path: String) {
-    Terminal.output.line(
-      "\(printable(path)): height \(manifest.height), \(manifest.records) records, \(manifest.verdict), "
-        + "certified at height \(manifest.certifiedHeight)")
-  }
-}
-
-struct SnapshotCommand: ParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "snapshot", abstract: "Copy and verify a node's state and latest blocks; the node may be running.",
-    discussion: """
-      A snapshot is a backup without the history. `novation restore` turns it into a pruned ledger that a node \
-      can start from. Its manifest records the height, state root and certified height.
-      """)
-
-  @OptionGroup var node: ConfigOption
-  @Option(name: .customLong("to"), help: "Directory to create; it must not exist.", completion: .directory)
-  var target: String
-  @OptionGroup var json: JSONFlag
-
-  func run() throws {
-    let progress = Progress("snapshot")
-    let manifest = try cared(progress) {
-      try Backup.make(configurationPath: node.path, to: target, history: false) { progress.update($0) }
-    }
-    let summary =
-      "\(printable(target)): height \(manifest.height), state root \(manifest.stateRoot), \(manifest.records) records, "
-      + "\(manifest.verdict), certified at height \(manifest.certifiedHeight)"
-    Terminal.output.line(json.json ? JSONText.render(manifest) : summary)
-    try requireComplete(manifest, at: target, config: node.path)
-  }
-}
-
 struct RestoreCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore", abstract: "Replace a stopped node's ledger from a backup or from its peers.",
     discussion: """
-      Before changing anything, the command reads the whole backup, including shared block files, and verifies \
-      its certificate against the genesis. The old ledger is kept next to the new one. The journal stays in \
+      Before changing anything, the command reads the whole backup, including shared block files, and requires \
+      that something outside it vouches for it: this host's signature on it, this host's ledger, an invitation, \
+      --signer, or --block with --state-root. The old ledger is kept next to the new one. The journal stays in \
       place; a validator without an intact journal resumes voting once its peers prove that this is safe. With \
       --from-peers, only the ledger is moved aside, and the node fetches the chain when it starts. See \
       docs/recovery.md.
@@ -178,10 +88,13 @@ struct RestoreCommand: ParsableCommand {
   var newChain = false
   @Flag(help: "Restore only the state and latest blocks; faster, and works when older files are lost.")
   var withoutHistory = false
+  @OptionGroup var trust: VoucherOptions
   @OptionGroup var json: JSONFlag
 
   private struct Result: Encodable {
     var restored: BackupManifest
+    /// Null if the node starts unconfirmed.
+    var vouchedBy: String?
     var kept: String?
     var resumption: ResumptionReport?
     var warnings: [String]
@@ -205,6 +118,7 @@ struct RestoreCommand: ParsableCommand {
       throw ValidationError("Give exactly one of --from, --from-peers and --state.")
     }
     if state == nil, newChain { throw ValidationError("--new-chain needs --state.") }
+    if source == nil, !trust.isEmpty { throw ValidationError("--signer, --invitation and --block need --from.") }
     if source == nil, withoutHistory { throw ValidationError("--without-history needs --from.") }
   }
 
@@ -240,18 +154,27 @@ struct RestoreCommand: ParsableCommand {
       }
       return Terminal.output.write(report.render(style: Terminal.output.style))
     }
-    let (manifest, kept, warnings) = try cared(progress) {
-      try Backup.restore(configurationPath: node.path, from: source ?? "", history: !withoutHistory) {
+    let vouchers = try trust.vouchers()
+    let (manifest, kept, warnings, voucher) = try cared(progress) {
+      try Backup.restore(configurationPath: node.path, from: source ?? "", history: !withoutHistory, vouchers: vouchers)
+      {
         progress.update($0)
       }
     }
     for warning in warnings { Terminal.error.line(printable("warning: \(warning)")) }
-    let report = try explained { try StateFile.resumption(configurationPath: node.path, kept: kept) }
+    let report = try explained {
+      voucher == nil ? nil : try StateFile.resumption(configurationPath: node.path, kept: kept)
+    }
     if json.json {
       return Terminal.output.line(
-        JSONText.render(Result(restored: manifest, kept: kept, resumption: report, warnings: warnings)))
+        JSONText.render(
+          Result(restored: manifest, vouchedBy: voucher, kept: kept, resumption: report, warnings: warnings)))
     }
     Terminal.output.line("restored height \(manifest.height) of \(manifest.time), state root \(manifest.stateRoot)")
+    Terminal.output.line(
+      voucher.map { "vouched for by \($0)" }
+        ?? "not confirmed yet: the node serves nothing until its blocks lead to the invitation's, and stops if they do not"
+    )
     if let kept {
       Terminal.output.line("the old ledger is kept at \(printable(kept)); remove it once the node is healthy")
     }
@@ -307,19 +230,7 @@ struct PruneCommand: ParsableCommand {
   }
 }
 
-extension BackupManifest {
-  fileprivate var verdict: String { missing == nil ? "verified" : "incomplete" }
-}
-
-/// After the result is printed, which stays the only document on standard output.
-private func requireComplete(_ manifest: BackupManifest, at path: String, config: String) throws {
-  guard let missing = manifest.missing else { return }
-  let advice = "The rest is verified, and no complete backup was removed. Run `novation doctor --config \(config)`."
-  for line in ["error: the backup \(path) is incomplete."] + missing + [advice] { Terminal.error.line(printable(line)) }
-  throw ExitCode(CommandFailure.Code.failed.rawValue)
-}
-
-private func cared<R>(_ progress: Progress, _ body: () throws -> R) throws -> R {
+func cared<R>(_ progress: Progress, _ body: () throws -> R) throws -> R {
   defer { progress.finish() }
   do {
     return try body()

@@ -64,7 +64,8 @@ public struct AccountHistoryFile: Sendable {
   }
 
   /// Copies one consistent state, reads the copy back, and returns its height. `isAtRest`: no node is writing the file.
-  public func copy(to other: AccountHistoryFile, chain: Digest, isAtRest: Bool, wrote: (Int) -> Void) throws -> Height?
+  public func copy(to other: AccountHistoryFile, chain: Digest, isAtRest: Bool, wrote: (Int) throws(StoreError) -> Void)
+    throws -> Height?
   {
     let source = try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
       try IndexFile(reading: path, isAtRest: isAtRest)

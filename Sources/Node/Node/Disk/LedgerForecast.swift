@@ -29,6 +29,22 @@ extension LedgerForecast {
     }
   }
 
+  /// Lets other files take their part of `room`, the bytes that are free above the disk's reserve.
+  public mutating func include(_ trend: FreeSpaceTrend, room: Int64) {
+    guard let others = trend.lossPerDay(threatening: room) else { return }
+    let room = Double(max(0, room))
+    let growth = Double(growthBytesPerDay ?? 0)
+    // The file takes from the disk only when its free pages are used up, and only until retention takes hold.
+    var days = (room + Double(max(0, fileBytes - liveBytes))) / (others + growth)
+    if let plateauBytes { days = max(days, (room - Double(plateauBytes - fileBytes)) / others) }
+    days = min(days, room / others)
+    guard days < daysLeft ?? .infinity else { return }
+    daysLeft = (days * 1000).rounded() / 1000
+    otherGrowthBytesPerDay = Self.whole(others)
+    limitedBy = .disk
+    limitBytes = fileBytes + Self.whole(room)
+  }
+
   /// The data and the file size at which the tightest retention limit takes hold.
   private static func plateau(
     _ footprint: LedgerFootprint, perDay: Double, perBlock: Double, _ policy: RetentionPolicy
@@ -54,6 +70,9 @@ extension LedgerForecast {
   /// One line for `status` and `doctor`.
   public var summary: String {
     let size: String = Self.text(fileBytes)
+    if let daysLeft, let otherGrowth {
+      return "\(size); \(otherGrowth); \(Self.text(days: daysLeft)) left until \(limit)"
+    }
     guard let growth = growthBytesPerDay else { return "\(size), growth not measured yet" }
     if let plateauBytes, growth > 0 {
       return "\(size), adds \(Self.text(growth)) a day; not growing beyond about \(Self.text(plateauBytes)) (retention)"
@@ -65,14 +84,21 @@ extension LedgerForecast {
   /// Nil unless fewer than `warningDays` are left.
   public var shortage: String? {
     guard let daysLeft, daysLeft < Self.warningDays, let growth = growthBytesPerDay else { return nil }
-    return
-      "\(Self.text(days: daysLeft)) left until \(limit) and the node stops: the ledger grows \(Self.text(growth)) a day"
+    let causes = ["the ledger grows \(Self.text(growth)) a day", otherGrowth].compactMap(\.self)
+    return "\(Self.text(days: daysLeft)) left until \(limit) and the node stops: " + causes.joined(separator: ", and ")
   }
 
   /// What to do about `shortage`.
   public var remedy: String {
-    (limitedBy == .disk ? "Add disk space" : "Raise or remove ledger.map_size")
+    guard otherGrowthBytesPerDay == nil else {
+      return "Add disk space, or move backups, logs and whatever else grows to another disk."
+    }
+    return (limitedBy == .disk ? "Add disk space" : "Raise or remove ledger.map_size")
       + ", or keep less: ledger.history = \"pruned\" with keep_age or keep_size."
+  }
+
+  private var otherGrowth: String? {
+    otherGrowthBytesPerDay.map { "other files on its disk grow \(Self.text($0)) a day" }
   }
 
   private var limit: String {

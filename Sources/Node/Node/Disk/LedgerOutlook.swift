@@ -23,9 +23,12 @@ public struct LedgerOutlook: Sendable {
     }
     let footprint: LedgerFootprint = try store.footprint()
     let meter: GrowthMeter? = try GrowthMeter.read(from: store)
-    forecast = LedgerForecast(
+    let disk = DiskBudget(at: store.path)
+    var forecast = LedgerForecast(
       fileBytes: FileAccess.size(of: store.path), footprint: footprint, mapSize: settings.mapSize,
-      disk: DiskBudget(at: store.path), meter: meter, policy: policy)
+      disk: disk, meter: meter, policy: policy)
+    if let disk { forecast.include(FreeSpaceTrend(in: store), room: disk.room) }
+    self.forecast = forecast
     // The first minute of a chain, with its keys and listings, says little about the next weeks on a large disk.
     let isSettled: Bool = meter?.span ?? 0 >= Duration64.minute
     if let shortage = forecast.shortage, isSettled || forecast.limitBytes < 4 << 30 || forecast.limitedBy == .mapSize {

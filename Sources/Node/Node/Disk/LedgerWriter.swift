@@ -33,6 +33,8 @@ public final class LedgerWriter: @unchecked Sendable {
   private static let agePause: Int64 = Duration64.second
   /// Blocks that one commit reads in search of gaps in time.
   private static let ageStepsMax: Int = 16
+  /// Block time between two looks at the disk's free space.
+  private static let surveyPause: Int64 = 10 * Duration64.second
 
   public let policy: RetentionPolicy
   private let store: LMDBStore
@@ -40,6 +42,7 @@ public final class LedgerWriter: @unchecked Sendable {
   private var recorder: CutOffRecorder?
   private var recorderDue: Timestamp = .min
   private var meter: GrowthMeter?
+  private var surveyDue: Timestamp = .min
   private var addedSinceStep: Int = 0
   private var ages: BlockAges?
   private var ageDue: Timestamp = 0
@@ -64,6 +67,7 @@ public final class LedgerWriter: @unchecked Sendable {
     noted.keepCertifiedState(of: store)
     if meter == nil { meter = try? GrowthMeter.read(from: store) }
     noted.meta[GrowthMeter.note] = meter?.wireBytes
+    if let trend = survey(at: commit.blocks.last?.timestamp) { noted.meta[FreeSpaceTrend.note] = trend.wireBytes }
     let isPlain: Bool = try write(noted, holds)
     let added: Int = isPlain ? try store.footprint().live - before : 0
     if let time = commit.blocks.last?.timestamp ?? meter?.time {
@@ -78,6 +82,16 @@ public final class LedgerWriter: @unchecked Sendable {
       if store.damage.sites.isEmpty { store.damage.note(error, at: .file) }
     }
     if try store.usage().used > used { try checkReserve() }
+  }
+
+  /// The stored trend with the present free space; nil unless a look is due.
+  private func survey(at time: Timestamp?) -> FreeSpaceTrend? {
+    guard let time, time >= surveyDue else { return nil }
+    surveyDue = time.saturatingAdding(Self.surveyPause)
+    guard let disk = DiskBudget(at: store.path) else { return nil }
+    var trend = FreeSpaceTrend(in: store)
+    trend.add(availableBytes: disk.free + FileAccess.size(of: store.path), at: time)
+    return trend
   }
 
   /// A ledger that was full when retention was turned on has to be pruned first; then this returns false.

@@ -28,13 +28,14 @@ public struct NodeSetup: Sendable {
   ///
   /// `claimedVersion`: a version of the protocol that this program does not have, to try an upgrade on a test network.
   /// `clockError`: nanoseconds by which this machine's clock is to seem ahead there.
+  /// `genesis`: in place of the configured one, for a node that is moving from one chain to the next.
   public init(
     configurationPath: String, syntheticSeed: UInt64? = nil, claimedVersion: ProtocolVersion? = nil,
-    clockError: Int64 = 0
+    clockError: Int64 = 0, genesis other: Genesis? = nil
   ) throws {
     self.configurationPath = configurationPath
     configuration = try NodeConfiguration.load(from: configurationPath)
-    genesis = try GenesisFile.read(configuration.node.genesis)
+    genesis = try other ?? GenesisFile.read(configuration.node.genesis)
     tuning = TuningSetup(configuration.consensus)
     self.syntheticSeed = syntheticSeed
     newestVersion = claimedVersion ?? newestProtocolVersion

@@ -89,6 +89,9 @@ public struct NodeProcess: Sendable {
     defer { socket.release() }
     try setup.checkMapSize(ledger: ledger)
     try await waitForRoom(notifier, log)
+    do { try BackupKey(of: identity).save(home: configuration.node.home) } catch {
+      log.warning("backups may not be signed: \(error)")
+    }
     notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
     let opening = DiskWaits.Task("the opening of the ledger", in: ledger)
     let keepsFormer = configuration.ledger.history == .full
