@@ -47,7 +47,6 @@ class ChainTests(unittest.TestCase):
                 "has_genesis": True,
                 "present_listen": "0.0.0.0:7470",
                 "view": self.view,
-                "is_running": True,
                 "knows_invitations": True,
             }
         founders = [{"name": name, "key": KEYS[name], "address": address(name)} for name in NAMES[:4]]
@@ -58,7 +57,7 @@ class ChainTests(unittest.TestCase):
 
     def reinstall(self, *names: str) -> None:
         for name in names:
-            self.hosts[name].update(key="", chain="", has_genesis=False, present_listen="", view={}, is_running=False)
+            self.hosts[name].update(key="", chain="", has_genesis=False, present_listen="", view={}, is_empty=True)
 
     def make_key(self, name: str) -> None:
         self.hosts[name]["key"] = NEW_KEY

@@ -56,7 +56,8 @@ class Node(NamedTuple):
     present_listen: str = ""
     # What its node knows of the chain. It is empty unless the node runs and is in sync.
     view: Mapping[str, Any] = {}
-    is_running: bool = False
+    # Whether it has yet to get a ledger.
+    is_empty: bool = False
     # Whether its node runs a release that has invitations.
     knows_invitations: bool = False
     asks_for_invitation: bool = False
@@ -112,7 +113,7 @@ def saved_keys(folder: str, names: Sequence[str]) -> dict[str, str]:
 
 def choose_inviter(nodes: Sequence[Node]) -> str:
     """The host with the newest view among those that can invite. It is empty if there is none, or no need for one."""
-    is_needed = any(node.asks_for_invitation or not node.is_running for node in nodes)
+    is_needed = any(node.asks_for_invitation or node.is_empty for node in nodes)
     is_one_chain = len({node.chain for node in nodes if node.chain}) == 1
     able = [node for node in nodes if node.view and node.knows_invitations]
     return max(able, key=lambda node: node.view["height"]).name if able and is_needed and is_one_chain else ""
@@ -204,10 +205,10 @@ class Comparison:
     def _lack_of_invitation(self) -> Iterator[str]:
         names = ", ".join(node.name for node in self._nodes if node.asks_for_invitation)
         if names and choose_inviter(self._nodes):
-            yield f"{names} cannot follow the chain without a new invitation. Run the playbook again, which fetches one."
+            yield f"{names} cannot go on without a new invitation. Run the playbook again, which fetches one."
         elif names:
             yield (
-                f"{names} cannot follow the chain without a new invitation, and no host of this run can make one. "
+                f"{names} cannot go on without a new invitation, and no host of this run can make one. "
                 "Include a host that is in sync on release 0.7.0 or later, or save the output of `novation invite` "
                 f"from a node that you trust as {self._network['invitation_file']}. Then run the playbook again."
             )

@@ -17,6 +17,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.novation_host import EXECUTABLE, FEEDER, FILE_OF_UNIT, NODE, SETTINGS, Host
 from ansible.module_utils.novation_invitation import asks_for_invitation, knows_invitations
 
+LEDGER = Path("/var/lib/novation/ledger/state/ledger.mdb")
+
 
 def has_package(host: Host, name: str) -> bool:
     if not shutil.which("dpkg-query"):
@@ -106,7 +108,7 @@ def main() -> None:
         chain=chain,
         listen=listener(),
         venue_keys=venue_keys(),
-        is_running=host.is_active(NODE),
+        is_empty=not chain or not (LEDGER.exists() or host.is_active(NODE)),
         knows_invitations=knows_invitations(status.get("version", "")),
         asks_for_invitation=asks_for_invitation(status),
         view=view(host, status),

@@ -24,7 +24,7 @@ def main() -> None:
     except Refusal as refusal:
         if not had_genesis:
             module.fail_json(msg=["This host did not take the invitation.", *str(refusal).splitlines()])
-        # Its own ledger may do, and an old file on the controller must not keep it from starting.
+        # Its genesis may still do, and otherwise its node says what it needs.
         module.warn(f"This host did not take the invitation: {refusal}")
         module.exit_json(changed=False)
     else:

@@ -16,7 +16,7 @@
       has_genesis: "{{ _novation_host.has_genesis }}"
       present_listen: "{{ _novation_host.listen }}"
       view: "{{ _novation_host.view }}"
-      is_running: "{{ _novation_host.is_running }}"
+      is_empty: "{{ _novation_host.is_empty }}"
       knows_invitations: "{{ _novation_host.knows_invitations }}"
       asks_for_invitation: "{{ _novation_host.asks_for_invitation }}"
 

@@ -1,5 +1,6 @@
-# Gives an invitation to each host whose node is stopped or asks for one. A running host of this run makes it. Without such
+# Gives an invitation to each host that has no ledger or asks for one. A running host of this run makes it. Without such
 # a host, it is the file that another operator has sent, if there is one.
+# A host that is only stopped gets none: it would not vote before it has the invitation's block, which its peers may need it for.
 - name: Fetch an invitation from a running host  # noqa: run-once[task]
   novation_invite:
   delegate_to: "{{ _novation_inviter or inventory_hostname }}"
@@ -15,7 +16,7 @@
   vars:
     _novation_invitation: "{{ _novation_fetched.invitation | default(_novation_invitation_file | novation_file_in_base64) }}"
   register: _novation_joined
-  when: _novation_invitation != '' and (not _novation_host.is_running or _novation_host.asks_for_invitation)
+  when: _novation_invitation != '' and (_novation_host.is_empty or _novation_host.asks_for_invitation)
 
 - name: Take up the invitation of another operator
   when: _novation_joined is changed and _novation_fetched.invitation is not defined
