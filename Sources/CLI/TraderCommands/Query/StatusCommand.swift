@@ -66,12 +66,19 @@ enum StatusView {
   }
 
   private static func warnings(_ status: StatusDocument, _ style: Style) -> String {
-    var sentences = (status.priceWarnings ?? []) + status.warnings + (status.allowanceWarnings ?? [])
+    func lines(_ sentences: [String]) -> String {
+      sentences.map { style(.yellow, "warning:") + " " + printable($0) + "\n" }.joined()
+    }
+    // These explain a stopped market, so they go even before that.
+    let grave = status.warnings.filter { $0.hasPrefix(ForkWatch.prefix) || $0.hasPrefix(ChainEnd.prefix) }
+    var sentences =
+      (status.priceWarnings ?? []) + status.warnings.filter { !grave.contains($0) } + (status.allowanceWarnings ?? [])
     if let warning = status.backstopWarning { sentences.append(warning) }
     // A test network is not meant to last, so there only the line about the standbys says it.
     if let warning = status.healing?.warning, status.network != "test" { sentences.append(warning) }
-    return MarketWarnings(status: status).render(style) + MeasuresInForce(status: status).marginRaises.render(style)
-      + sentences.map { style(.yellow, "warning:") + " " + printable($0) + "\n" }.joined()
+    return lines(grave) + MarketWarnings(status: status).render(style)
+      + MeasuresInForce(status: status).marginRaises.render(style)
+      + lines(sentences)
   }
 
   private static func version(_ status: StatusDocument) -> String {

@@ -70,7 +70,12 @@ struct ForkJudge: Sendable {
   private func conflict(with headers: [Header]) -> Height? {
     guard let first = headers.first, first.height > 0 else { return nil }
     let claimed = [(first.height - 1, first.parentHash), (first.height, first.hash(chain: committee.chain))]
-    return claimed.first { height, hash in ((try? store.block(at: height))?.hash ?? hash) != hash }?.0
+    for (height, hash) in claimed {
+      // A later committee's block may stand where this one's was void (ASYNC-10).
+      guard let own = block(at: height)?.proposal.header, own.epoch <= committee.epoch else { continue }
+      if own.hash(chain: committee.chain) != hash { return height }
+    }
+    return nil
   }
 
   /// The height of the ledger's first block from the certificate's view on, unless that is the certified one.

@@ -12,7 +12,8 @@ import StateSync
 public enum NodeWarnings {
   /// On the host's loop, so it does not touch the disk.
   public static func all(_ replica: Replica, _ host: ReplicaHost, _ info: NodeInfo) -> [String] {
-    let judgesClock = !replica.isBehind && chainAhead(replica, host) == nil
+    // The last block before a stall may have been fetched long after its time, which says nothing about the clock.
+    let judgesClock = !replica.isBehind && stall(replica, host) == nil
     let activationStall = activationStall(replica, host)
     var warnings = [
       // First, because it causes several of the others.
@@ -223,7 +224,8 @@ public enum NodeWarnings {
   public static func standstill(_ time: Int64, heartbeat: Int64) -> String? {
     guard time >= max(standstillAfter, 4 * heartbeat) else { return nil }
     return
-      "no block for \(time / Duration64.second) s: the network has stalled, or this node is connected to too few validators"
+      "no block for \(time / Duration64.second) s: the network has stalled, or this node is connected to too few validators; "
+      + "if a quorum is lost for good, see \"Halt and resume\" in docs/recovery.md"
   }
 
   /// Why no block becomes final; nil while they do.
