@@ -147,9 +147,12 @@ extension NetworkTests {
       try #require(backups.count == 2)
       for (backup, node) in zip(backups, ["node1", "node2"]) {
         try FileManager.default.removeItem(atPath: frozen.path(node + "/ledger"))
-        try frozen.ask([
+        let restore = [
           "restore", "--config", frozen.configuration(of: node), "--from", frozen.path("backups/" + backup),
-        ])
+        ]
+        let unvouched = Program.run(restore)
+        #expect(unvouched.code == 1 && unvouched.error.contains("--invitation"), unvouched.summary)
+        try frozen.ask(restore + naming(backup, of: frozen))
         if version >= 3 { #expect(!frozen.bytes(node + "/ledger/state/accounts.mdb").isEmpty) }
         try network.start([node])
         let manifest: JSON = frozen.json("backups/\(backup)/backup.json")
@@ -159,15 +162,36 @@ extension NetworkTests {
       }
     }
 
+    /// BACKUP-2: a node that was upgraded in place needs no invitation for the backups that it has.
+    @Test func theLedgerVouchesForOlderBackupsAndTheNextOneSignsThem() throws {
+      let frozen = try FrozenRelease(6).market
+      let (folder, config) = (frozen.path("backups"), ["--config", frozen.configuration(of: "node0")])
+      let older = try frozen.names(in: "backups").filter { $0 != "history" }.sorted()
+      let checked = try frozen.ask(["backup", "verify", folder] + config)["backups"].list
+      #expect(checked.count == 2 && checked.allSatisfy { $0["detail"].text.contains("this node's ledger") })
+      let added = try frozen.ask(["backup", "--into", folder] + config)
+      #expect(added["signed"].list.map(\.text).sorted() == older, "\(added)")
+      try FileManager.default.removeItem(atPath: frozen.path("node0/ledger"))
+      let restored = try frozen.ask(["restore", "--from", folder + "/" + older[0]] + config)
+      #expect(restored["vouchedBy"].text.contains("signature"))
+    }
+
+    /// No release so far has signed its backups, so without a ledger the operator has to vouch for them.
+    private func naming(_ backup: String, of frozen: FrozenNetwork) -> [String] {
+      let manifest = frozen.json("backups/\(backup)/backup.json")
+      return ["--block", manifest["block"].text, "--state-root", manifest["stateRoot"].text]
+    }
+
     /// Without its cache of small blocks, malloc checks each freed block before it is used again. A restore reads every table.
     @Test func aRestoreWritesIntoNoFreedMemory() throws {
       let frozen = try FrozenRelease(4).market
       let backup = try #require(try frozen.names(in: "backups").first { $0 != "history" })
       try FileManager.default.removeItem(atPath: frozen.path("node1/ledger"))
-      let result = Program.runTool([
-        "GLIBC_TUNABLES=glibc.malloc.perturb=165:glibc.malloc.tcache_count=0", try #require(Program.path), "restore",
-        "--config", frozen.configuration(of: "node1"), "--from", frozen.path("backups/" + backup),
-      ])
+      let result = Program.runTool(
+        [
+          "GLIBC_TUNABLES=glibc.malloc.perturb=165:glibc.malloc.tcache_count=0", try #require(Program.path), "restore",
+          "--config", frozen.configuration(of: "node1"), "--from", frozen.path("backups/" + backup),
+        ] + naming(backup, of: frozen))
       #expect(result.code == 0, result.summary)
     }
 

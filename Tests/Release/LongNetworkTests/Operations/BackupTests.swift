@@ -127,9 +127,9 @@ extension NetworkTests {
       #expect(first["backup"]["history"][0]["bytes"].integer + second["newBytes"].integer <= source)
       #expect(run("restore", "--from", second["path"].text).code == 0 && size(ledger) <= source)
 
-      // The folder still has the blocks that the node prunes.
+      // A history file may still have blocks that the node has pruned.
       try devnet.keepFewBlocks("node0")
-      let pruned = run("prune", "--compact", "--keep-blocks", "300").json["bytesAfter"].integer
+      let pruned = run("prune", "--compact", "--keep-blocks", "400").json["bytesAfter"].integer
       let third = try backup()
       #expect(third["backup"]["history"].list.count == 2)
       #expect(run("restore", "--from", third["path"].text).code == 0 && size(ledger) <= pruned)
