@@ -70,6 +70,12 @@ public struct BackupVouchers: Sendable {
     if let node, Self.identity(of: node) == nil, node.isIdentityWithheld {
       return start + "only root can read this host's key, to compare it with the signature. Run this with sudo"
     }
+    // A key is often rotated because it was exposed, so a retired one vouches only if the operator says so.
+    if (try? node?.identityFiles().hasRetired(signedBy)) == true {
+      return start
+        + "it is signed by a key that this host has retired. Give --signer \(signedBy.hex) unless a thief of that "
+        + "key could have changed the backup, or else \(invitation)"
+    }
     let mismatch = node != nil || signer != nil ? "which is not the trusted key" : "but anybody can sign a backup"
     return start
       + "it is signed by \(signedBy.hex), \(mismatch). Give --signer with the public identity key of the host that "

@@ -335,7 +335,7 @@ public struct Doctor {
     guard !node.isIdentityWithheld else {
       return add("journal", .warning, "not checked: this node's key cannot be read", Self.withheld)
     }
-    let path = NodeHome.journalPath(ledger: ledger)
+    let path = node.journalPath
     do {
       let key = try node.loadIdentityFile().file.publicKey
       guard FileAccess.exists(path) else {
@@ -363,7 +363,7 @@ public struct Doctor {
 
   /// A write that is under way can look like damage, but not twice in the same place.
   private mutating func examineJournalInUse() {
-    let path = NodeHome.journalPath(ledger: ledger)
+    let path = node.journalPath
     guard let key = try? node.loadIdentityFile().file.publicKey, access(path, R_OK) == 0 else {
       return fine("journal", "in use, not read")
     }

@@ -75,7 +75,7 @@ struct StoppedLedger {
   }
 
   static func journal(of node: NodeSetup) throws -> [JournalRecord] {
-    let path = NodeHome.journalPath(ledger: node.configuration.node.home + "/ledger")
+    let path = node.journalPath
     guard FileAccess.exists(path) else { return [] }
     let owner = NodeHome.journalOwner(try node.loadIdentityFile().file.publicKey)
     let contents = try Journal.examine(image: try Journal.image(at: path), owner: owner)

@@ -21,10 +21,7 @@ import Wire
 public struct PeerNetworkConfiguration {
   public var chain: Digest
   public var identity: SigningKey
-  /// Validators, by identity key, that are to be met at another address than the network says.
-  public var addresses: [PublicKey: (host: String, port: Int)]
-  /// The validators that an observer dials, as far as they are validators; empty for all.
-  public var fed: Set<PublicKey>
+  public var chosen: ChosenPeers
   /// Where observers are that the operator named.
   public var named: [AgreementPublicKey: (host: String, port: Int)] = [:]
   /// OBS-11: the observers that may send more, and how many messages a second.
@@ -49,8 +46,7 @@ public struct PeerNetworkConfiguration {
   ) {
     self.chain = chain
     self.identity = identity
-    self.addresses = addresses
-    self.fed = fed
+    chosen = ChosenPeers(addresses: addresses, fed: fed)
     self.observersMax = observersMax
     self.listenHost = listenHost
     self.listenPort = listenPort
@@ -96,6 +92,8 @@ public final class PeerNetwork: @unchecked Sendable {
   let loop: any EventLoop
   let loops: PeerLoops
   public let configuration: PeerNetworkConfiguration
+  /// Those of the configuration, after the rotations since.
+  private var chosen: ChosenPeers
   let log: Logger
   weak var delegate: (any PeerNetworkDelegate)?
 
@@ -159,6 +157,7 @@ public final class PeerNetwork: @unchecked Sendable {
     socketLoop: any EventLoop, log: Logger
   ) {
     self.configuration = configuration
+    chosen = configuration.chosen
     self.loop = loop
     loops = PeerLoops(sessions: loop, sockets: socketLoop)
     self.log = log
@@ -172,6 +171,7 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   private func number(_ members: [Validator], _ index: Int?) {
+    chosen.follow(from: self.members, to: members)
     self.members = members
     self.index = index
     keys = members.map { Ed25519.agreementKey(of: $0.key) }
@@ -217,7 +217,7 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   private func address(of member: Validator) -> (host: String, port: Int) {
-    configuration.addresses[member.key] ?? (member.host, Int(member.port))
+    chosen.address(of: member)
   }
 
   private func note(_ fault: DialFault, of key: AgreementPublicKey?) {
@@ -497,8 +497,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private func isDialled(_ peer: Int) -> Bool {
     guard members.indices.contains(peer) else { return false }
     if let index { return peer > index || (peer < index && isOverdue) }
-    let fed = configuration.fed
-    return expected.contains(ownKey) || fed.contains(members[peer].key) || !members.contains { fed.contains($0.key) }
+    return expected.contains(ownKey) || chosen.feeds(from: members[peer], among: members)
   }
 
   /// Without a session to a peer before this one in the order, it has had this long to dial.

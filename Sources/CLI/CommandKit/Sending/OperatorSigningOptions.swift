@@ -4,7 +4,7 @@
 
 package import ArgumentParser
 import Client
-import Node
+package import Node
 package import Platform
 package import Primitives
 import Sodium
@@ -50,7 +50,7 @@ package struct OperatorSigningOptions: Signing {
   }
 
   /// The node whose key signs by default.
-  private func node() throws -> NodeSetup {
+  package func node() throws -> NodeSetup {
     let node = try explained { try NodeSetup(configurationPath: submit.socket.configurationPath()) }
     guard !node.isIdentityWithheld else {
       throw CommandFailure(

@@ -159,7 +159,7 @@ package enum ReceiptView {
 
 extension ReceiptView {
   /// What the exit code says where the transaction was executed, but none of the orders in it was taken.
-  static func refusal(_ receipt: ReceiptDocument) -> CommandFailure? {
+  package static func refusal(_ receipt: ReceiptDocument) -> CommandFailure? {
     let orders = withoutPrevented(receipt.orders)
     guard let first = orders.first, orders.allSatisfy(isRefused),
       let code = RejectionCode.named(first.error)

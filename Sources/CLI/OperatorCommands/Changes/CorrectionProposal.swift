@@ -20,10 +20,8 @@ extension ValidatorCommand.Propose {
         An account that cannot spare the money loses its waiting withdrawals, orders and stops, but keeps its margin. \
         The house's fee account advances the rest, and the account is restricted until it has repaid that.
 
-          novation validator propose correction --number 2 --account alice --amount 50000 --new-amount 500 \\
-            --key identity.key
-          novation validator propose correction --number 3 --account alice --amount 700 --new-account bob \\
-            --key identity.key
+          novation validator propose correction --number 2 --account alice --amount 50000 --new-amount 500
+          novation validator propose correction --number 3 --account alice --amount 700 --new-account bob
         """)
     @Option(help: "Funding source, as named in the genesis. (default: the only one)") var source: String?
     @Option(help: "The deposit's number.") var number: UInt64?

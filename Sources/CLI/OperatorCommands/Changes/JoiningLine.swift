@@ -10,7 +10,7 @@ import Sodium
 /// No shell gives any of its characters a meaning, so an IPv6 host has no brackets here. The checksum catches a line that was cut
 /// off or mistyped, which would otherwise still be a valid name or address.
 ///
-/// `NAME=KEY@HOST:PORT` is read as well. That is how `novation genesis` takes a founder, and how the playbook saves each host.
+/// `NAME=KEY@HOST:PORT` is read as well. That is how the playbook saves each host.
 struct JoiningLine: CustomStringConvertible {
   private static let checksumDigits: Int = 8
 
@@ -25,7 +25,9 @@ struct JoiningLine: CustomStringConvertible {
     self.address = address
   }
 
-  init(_ text: String) throws(ValidationError) {
+  init(_ pasted: String) throws(ValidationError) {
+    // A line from a file or a mail may come with blanks and a line end.
+    let text = String(pasted.trimmingPrefix(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
     func damaged(_ reason: String) -> ValidationError {
       ValidationError(
         """

@@ -18,11 +18,11 @@ extension ValidatorCommand.Propose {
         it. Market parameters in one proposal change together. From protocol version 4, a higher price range \
         binds new risk and withdrawals at once, and only liquidation waits for the notice.
 
-          novation validator propose parameter epochSeconds 60 --key identity.key
-          novation validator propose parameter fees.takerPpm 500 fees.makerPpm 200 --key identity.key
-          novation validator propose parameter risk.priceRangePpm 25% --key identity.key --dry-run
-          novation validator propose parameter risk.priceRangePpm.BTC 30% --key identity.key
-          novation validator propose parameter risk.gapAllowance.BTC 500k --key identity.key
+          novation validator propose parameter epochSeconds 60
+          novation validator propose parameter fees.takerPpm 500 fees.makerPpm 200
+          novation validator propose parameter risk.priceRangePpm 25% --dry-run
+          novation validator propose parameter risk.priceRangePpm.BTC 30%
+          novation validator propose parameter risk.gapAllowance.BTC 500k
         """)
     @Argument(help: "The parameter's name, such as epochSeconds or risk.priceRangePpm.") var name: String
     @Argument(help: "Its new value: a whole number in its own unit, or a value such as 10m, 2% or 0.01usd.")

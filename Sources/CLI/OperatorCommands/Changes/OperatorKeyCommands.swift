@@ -20,7 +20,7 @@ extension ValidatorCommand {
         with the operator key. Only a quorum can replace an operator key; \
         signed with the present one, this command proposes that. Needs protocol version 4.
 
-          novation validator operator-key agent:operator --key identity.key
+          novation validator operator-key agent:operator
         """)
     @Argument(help: ArgumentHelp(keyHelp), transform: IDArgument.read) var publicKey: String
     @OptionGroup var options: ProposalOptions

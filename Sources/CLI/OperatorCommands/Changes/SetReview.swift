@@ -2,6 +2,7 @@
 
 import CommandKit
 import Governance
+import Node
 import Platform
 import Primitives
 
@@ -14,10 +15,14 @@ struct SetReview {
     var found = Objections()
     if let key = change.newKey { found = objections(toIdentityKey: key) }
     if let new = change.newcomer { found = found + objections(toName: new.name) + clashesWithStandbys(new) }
-    if let former = change.rotation?.former, let member = roster.member(former), member.operatorKey == nil {
+    if let former = change.rotation?.former, let member = roster.member(former), member.operatorKey == nil,
+      !change.rotatesInPlace(among: roster.validators)
+    {
       found = found + endOfAttestationKey(of: member)
     }
-    if let address = Self.address(in: change) { found = found + objections(to: address, of: change.subject) }
+    if let address = Self.address(in: change), !change.rotatesInPlace(among: roster.validators) {
+      found = found + objections(to: address, of: change.subject)
+    }
     var after = roster.validators
     // A change that does not fit yet may follow another one, and the chain decides that.
     guard after.take(change) == nil else { return found }

@@ -18,8 +18,8 @@ extension ValidatorCommand {
         identical nominations. Its node runs in the validator role and signals readiness with `novation validator \
         rejoin`.
 
-          novation validator nominate LINE --operator Example --key identity.key
-          novation validator nominate frankfurt3 PUBLICKEY 10.0.0.8:7001 --key identity.key
+          novation validator nominate LINE --operator Example
+          novation validator nominate frankfurt3 PUBLICKEY 10.0.0.8:7001
         """)
     @OptionGroup var newcomer: NewcomerArguments
     @OptionGroup var signing: OperatorSigningOptions

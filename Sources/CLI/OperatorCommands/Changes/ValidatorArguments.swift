@@ -41,20 +41,23 @@ struct NewcomerArguments: ParsableArguments {
   }
 }
 
-/// The next identity key of a validator, and the address of the node that has it.
-struct RotationArguments: ParsableArguments {
-  @Argument(
-    help: "The new node's joining line, or its identity key (64 hexadecimal digits).", transform: IDArgument.read)
-  var publicKey: String
+/// Where the node is that has a validator's next identity key.
+struct RotationOptions: ParsableArguments {
   @Option(help: "The new node's address, HOST:PORT. (default: that of the joining line, or else the present one)")
   var address: AddressArgument?
+  @Flag(help: "The key is one that `novation validator rotate-key` has prepared on the validator's own node.")
+  var inPlace: Bool = false
 
-  func validate() throws {
-    if JoiningLine.resembles(publicKey) { _ = try JoiningLine(publicKey) }
+  /// - Parameter key: A joining line or a public key.
+  func validate(key: String) throws {
+    let isLine = JoiningLine.resembles(key)
+    if isLine { _ = try JoiningLine(key) }
+    if inPlace, isLine || address != nil { throw ValidationError("--in-place takes a key, and no address.") }
   }
 
-  /// A rotation that keeps the address is the change that every protocol version knows.
-  func change(of former: PublicKey, in roster: Roster) throws -> ValidatorChange {
+  /// A rotation to a second node at the same address is the change that every protocol version knows.
+  func change(of former: PublicKey, to publicKey: String, in roster: Roster) throws -> ValidatorChange {
+    if inPlace { return try roster.rotationInPlace(of: former, to: PublicKey(argument: publicKey)) }
     let line = JoiningLine.resembles(publicKey) ? try JoiningLine(publicKey) : nil
     let key = try line?.key ?? PublicKey(argument: publicKey)
     guard let address = address?.value ?? line?.address, address != roster.member(former)?.validator.address else {

@@ -1,4 +1,4 @@
-// `novation validator propose|approve|retire|rotate-key`: how operators change who decides (rules V1 to V8, CHANGE-1).
+// `novation validator propose|approve|retire`: how operators change who decides (rules V1 to V8, CHANGE-1).
 
 import APIModel
 import ArgumentParser
@@ -18,9 +18,9 @@ extension ValidatorCommand {
         If an equal change is pending, this approves that one. If an equal change of the validators has just taken \
         effect, it sends nothing. So every operator may run the same command.
 
-          novation validator propose replace frankfurt1 LINE --key identity.key --wait
-          novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
-          novation validator propose remove frankfurt1 --key identity.key --dry-run
+          novation validator propose replace frankfurt1 LINE --wait
+          novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001
+          novation validator propose remove frankfurt1 --dry-run
         """,
       subcommands: [
         Add.self, Replace.self, Remove.self, ReplaceKey.self, OperatorKey.self, Address.self, Data.self, Upgrade.self,
@@ -54,7 +54,7 @@ extension ValidatorCommand {
           in the validator role. The command waits for it to connect and catch up, for at most --timeout. Needs \
           protocol version 5.
 
-            novation validator propose replace frankfurt1 LINE --operator Example --key identity.key
+            novation validator propose replace frankfurt1 LINE --operator Example
           """)
       @Argument(help: "Name, index or public key of the validator that leaves.", transform: IDArgument.read)
       var validator: String
@@ -97,14 +97,20 @@ extension ValidatorCommand {
           the same change needs protocol version 5. A validator replaces its own key with `novation validator rotate-key`.
           """)
       @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
-      @OptionGroup var rotation: RotationArguments
+      @Argument(
+        help: "The new node's joining line, or its identity key (64 hexadecimal digits).", transform: IDArgument.read)
+      var publicKey: String
+      @OptionGroup var rotation: RotationOptions
       @OptionGroup var options: ProposalOptions
       @OptionGroup var risk: UnsafeFlag
+
+      func validate() throws { try rotation.validate(key: publicKey) }
 
       func run() async throws {
         let document = try await options.validators()
         let former = try await options.keyOfLeaver(validator, in: document)
-        try await options.propose(rotation.change(of: former, in: Roster(document)), document, risk: risk)
+        try await options.propose(
+          rotation.change(of: former, to: publicKey, in: Roster(document)), document, risk: risk)
       }
     }
 
@@ -185,25 +191,6 @@ extension ValidatorCommand {
     func run() async throws {
       let own = try options.identity(in: await options.validators())
       try await options.propose(.remove(own), try await options.validators(), risk: risk)
-    }
-  }
-
-  struct RotateKey: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "rotate-key", abstract: "Propose a new identity key for this validator.",
-      discussion: """
-        Start a node with the new key first, because it must take part in the resharing. An operator key stays. \
-        Changing the address in the same change needs protocol version 5. `novation validator propose replace-key` \
-        replaces another validator's key.
-        """)
-    @OptionGroup var rotation: RotationArguments
-    @OptionGroup var options: ProposalOptions
-    @OptionGroup var risk: UnsafeFlag
-
-    func run() async throws {
-      let document = try await options.validators()
-      try await options.propose(
-        rotation.change(of: options.identity(in: document), in: Roster(document)), document, risk: risk)
     }
   }
 }

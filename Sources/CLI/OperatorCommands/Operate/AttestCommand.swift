@@ -16,9 +16,9 @@ struct AttestCommand: AsyncParsableCommand {
       custodian attests alone. A validator signs with its voting key or, for deposits and payments, with its \
       attestation key; see `novation validator attestation-key`.
 
-        novation attest deposit --source bank --number 17 --account alice --amount 500 --key identity.key
-        novation attest payment 7 --key identity.key
-        novation attest payment 8 --refused --key identity.key
+        novation attest deposit --source bank --number 17 --account alice --amount 500
+        novation attest payment 7
+        novation attest payment 8 --refused
         novation attest deposit --number 1 --account carol --amount 500 --key custodian
       """,
     subcommands: [DepositWord.self, Reverse.self, Payment.self])

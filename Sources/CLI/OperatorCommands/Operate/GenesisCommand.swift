@@ -50,7 +50,9 @@ struct GenesisCommand: ParsableCommand {
       String
     @Option(
       name: .customLong("validator"),
-      help: ArgumentHelp("A validator as NAME=PUBLICKEY@HOST:PORT; repeat for more.", valueName: "validator"),
+      help: ArgumentHelp(
+        "The joining line that `novation init` printed, or NAME=PUBLICKEY@HOST:PORT; repeat for more.",
+        valueName: "validator"),
       transform: Self.validator)
     var validators: [GenesisFile.Validator] = []
     @Flag(
@@ -79,7 +81,11 @@ struct GenesisCommand: ParsableCommand {
 
     @Sendable private static func validator(_ text: String) throws -> GenesisFile.Validator {
       guard let at = text.lastIndex(of: "@"), let equals = text[..<at].lastIndex(of: "=") else {
-        throw ValidationError("Expected NAME=PUBLICKEY@HOST:PORT.")
+        guard text.contains(":"), !text.contains("=") else {
+          throw ValidationError("Expected the joining line that `novation init` printed, or NAME=PUBLICKEY@HOST:PORT.")
+        }
+        let line = try JoiningLine(text)
+        return GenesisFile.Validator(name: line.name, key: line.key.hex, address: line.address.description)
       }
       return GenesisFile.Validator(
         name: String(text[..<equals]), key: try PublicKey.spelledOut(String(text[equals..<at].dropFirst())),

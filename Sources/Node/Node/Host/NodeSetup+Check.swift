@@ -56,7 +56,7 @@ extension NodeSetup {
     return NodeCheck(
       chainId: genesis.chain.hex, name: genesis.name, role: configuration.node.role.rawValue,
       index: index, validators: known.members.count, home: configuration.node.home,
-      hasJournal: FileAccess.exists(NodeHome.journalPath(ledger: configuration.node.home + "/ledger")),
+      hasJournal: FileAccess.exists(journalPath),
       warning: ahead?.advice)
   }
 

@@ -32,7 +32,7 @@ extension NodeSetup {
   /// The node's files that its user cannot use, including those that it can start without.
   public var foreignFiles: [PathProblem] {
     PathProblem.foreignFiles(
-      named: ["ledger", "probes", UptimeWatch.fileName, SecretsFile.name], in: configuration.node.home)
+      named: ["ledger", "probes", UptimeWatch.fileName, SecretsFile.name, "rotation"], in: configuration.node.home)
   }
 
   /// Throws if the node could not use its home or its socket.
@@ -57,7 +57,7 @@ extension NodeSetup {
     } catch {
       if error.kind == .otherChain { throw namingGenesis(in: error) }
     }
-    try Journal.checkOwner(path: NodeHome.journalPath(ledger: ledger), owner: NodeHome.journalOwner(identity))
+    try Journal.checkOwner(path: journalPath, owner: NodeHome.journalOwner(identity))
   }
 
   /// A damaged genesis file reads as that of another chain, so an error about the ledger's chain names both files.

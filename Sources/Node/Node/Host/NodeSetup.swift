@@ -52,8 +52,8 @@ public struct NodeSetup: Sendable {
     ConfigurationError(problems: [.init(file: configurationPath, key: "\(section).\(key)", message: message)])
   }
 
-  /// The key file, its secret still sealed.
-  public func loadIdentityFile() throws -> LoadedKeyFile {
+  /// The file that `identity.key` names. During a rotation the node may use another one, which `loadIdentityFile` gives.
+  func loadConfiguredKeyFile() throws -> LoadedKeyFile {
     guard let source = SecretSource(configuration.identity.key) else {
       throw refusal("identity", "key", "expected a path or credential:NAME, found \"\(configuration.identity.key)\"")
     }
@@ -63,7 +63,7 @@ public struct NodeSetup: Sendable {
   /// The key is for the service manager, which hands it to the node alone.
   public var isIdentityWithheld: Bool {
     guard geteuid() != 0, case .credential = SecretSource(configuration.identity.key) else { return false }
-    return (try? loadIdentityFile()) == nil
+    return (try? loadConfiguredKeyFile()) == nil
   }
 
   public func loadIdentity() throws -> SigningKey {
@@ -150,6 +150,7 @@ public struct NodeSetup: Sendable {
       observersMax: observerPlaces, listenHost: listen.host,
       listenPort: Int(listen.port), messageBytesMax: Int(configuration.limits.peerMessage),
       backlogBytesMax: Int(configuration.limits.peerQueue), life: life, newestVersion: newestVersion)
+    network.chosen.follow(from: genesis.members, to: known.members)
     network.named = named
     network.gateways = (gateways, gatewayAllowance.messagesPerSecond)
     return network

@@ -75,7 +75,7 @@ public enum NodeWarnings {
     let quarantined: [String] = Quarantine.contents(of: home + "/ledger").map {
       "\(home)/ledger/\($0) is a quarantined damaged ledger: run `novation doctor`"
     }
-    return [disk(free: DiskSpace.left(home: home))].compactMap { $0 } + quarantined
+    return [disk(free: DiskSpace.left(home: home)), RotationRecord(home: home).warning].compactMap { $0 } + quarantined
   }
 
   /// How the warning of `unpublishedPort` begins.

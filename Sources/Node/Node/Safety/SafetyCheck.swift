@@ -69,6 +69,21 @@ public struct SafetyCheck: Sendable {
     return merged
   }
 
+  /// ROTATE-1: whether the validator with this key can hand its seat to its own next key. Its present key is silent meanwhile, so
+  /// the others have to order the blocks, deal the new shares and publish the prices.
+  public func verdict(onRotatingInPlace key: PublicKey, withoutShare: Set<PublicKey>) -> SafetyVerdict {
+    let quorum = Self.quorum(of: seats)
+    var known: SafetyConcern?
+    let unable = seats.filter { $0.key != key && ($0.isOut || withoutShare.contains($0.key)) }
+    if let own = seats.first(where: { $0.key == key && $0.isOut }) {
+      known = SafetyConcern(.blocks, "\(own.name) is not voting, so its node cannot take up the next key")
+    } else if case let left = seats.count - 1 - unable.count, left < quorum {
+      let reason = "only \(left) other validators vote and hold a share, and a rotation in place needs \(quorum)"
+      known = SafetyConcern(.blocks, reason + (unable.isEmpty ? "" : " (missing: \(Self.names(unable)))"))
+    }
+    return SafetyVerdict(obstacles: verdict(onStopping: key, known: known).obstacles)
+  }
+
   /// GUARD-3: whether this node could fill any seat.
   public func verdict(onStandby standby: Seat) -> SafetyVerdict {
     SafetyVerdict(obstacles: defects(of: standby), warnings: unservedGateways(of: standby))

@@ -57,6 +57,7 @@ public struct SeatSurvey {
   /// no seat, or does not fit.
   public func verdict(on change: ValidatorChange) -> SafetyVerdict? {
     guard change.newKey != nil || change.leaver != nil else { return nil }
+    if let place = placeOfRotationInPlace(change) { return verdict(onSparing: place) }
     var expected = members
     for earlier in changes where earlier.approvedAt != nil && earlier.change != change {
       _ = expected.take(earlier.change)
@@ -64,6 +65,26 @@ public struct SeatSurvey {
     let alone = seatsAfter(change, in: members)
     guard let after = seatsAfter(change, in: expected) ?? alone else { return nil }
     return check.verdict(onChangingTo: after, orElseTo: alone ?? after)
+  }
+
+  /// ROTATE-1: whether the others can do without this validator's present key during its rotation.
+  var canSpareOwnSeat: Bool {
+    guard readiness.isInSync, let own = readiness.own, seats.indices.contains(own) else { return false }
+    return verdict(onSparing: own).obstacles.isEmpty
+  }
+
+  /// Nil for any other change, and if a second node has the new key after all.
+  private func placeOfRotationInPlace(_ change: ValidatorChange) -> Int? {
+    guard change.rotatesInPlace(among: members),
+      change.newKey.flatMap(Ed25519.agreementKey).flatMap(host.observer) == nil
+    else { return nil }
+    return seats.firstIndex { $0.key == change.subject }
+  }
+
+  private func verdict(onSparing place: Int) -> SafetyVerdict {
+    let shares = readiness.active?.states ?? []
+    let withoutShare = seats.indices.filter { shares.indices.contains($0) && shares[$0] == .missing }
+    return check.verdict(onRotatingInPlace: seats[place].key, withoutShare: Set(withoutShare.map { seats[$0].key }))
   }
 
   /// Nil if the change does not fit that set.

@@ -22,7 +22,7 @@ struct ChangeSummary {
       case .replaceKeyAndAddress(let key, let new, let host, let port):
         (
           "replaceKey",
-          "replace the identity key of \(name(key)) with \(new.hex), and move it to \(Self.address(host, port))"
+          "replace the identity key of \(name(key)) with \(new.hex) at \(Self.address(host, port))"
         )
       case .operatorKey(let key, let identity): ("operatorKey", "let \(key.hex) vote for \(name(identity))")
       case .attestationKey(let key?): ("attestationKey", "let \(key.hex) attest deposits and payments")

@@ -134,6 +134,8 @@ extension APIServer {
     let name = change.newcomer?.name ?? change.subject.map(ValidatorNames(of: replica.clearing).label) ?? key.hex
     let node = change.rotation == nil ? "The node of \(name)" : "The node with the new key of \(name)"
     guard let peer = Ed25519.agreementKey(of: key).flatMap(host.observer) else {
+      // ROTATE-1: the node takes up that key only after the last approval.
+      if change.rotatesInPlace(among: replica.members) { return nil }
       return (
         "notConnected",
         "\(node) is not connected to this node: start it with `novation start` and check that it can reach this node."

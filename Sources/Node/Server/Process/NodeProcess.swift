@@ -87,6 +87,7 @@ public struct NodeProcess: Sendable {
     try FileAccess.makeDirectory(ledger, mode: 0o700)
     let socket: APISocket = try APISocket(claiming: configuration.api.socket)
     defer { socket.release() }
+    try setup.prepareFiles(for: identity)
     try setup.checkMapSize(ledger: ledger)
     try await waitForRoom(notifier, log)
     do { try BackupKey(of: identity).save(home: configuration.node.home) } catch {
@@ -131,6 +132,8 @@ public struct NodeProcess: Sendable {
     publisher.start()
     SeatReporter(host: host, publisher: publisher, setup: setup)?.start()
     host.scrubber.start(on: host, setup: setup, log: log)
+    let rotation = RotationWatch(host: host, setup: setup, key: identity.publicKey, log: log)
+    let rotating = Task { if await rotation.waitForChangeOfKey() { halted.raise(nil) } }
     log.info(
       "node started",
       metadata: [
@@ -158,10 +161,12 @@ public struct NodeProcess: Sendable {
         api, on: socket, loops: loops, halted: halted, notifier: notifier,
         reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
     } catch {
+      rotating.cancel()
       await history.stop()
       await stop(works, network, loops, notifier)
       throw socket.failure ?? error
     }
+    rotating.cancel()
     await history.stop()
     await stop(works, network, loops, notifier)
     log.info("node stopped")

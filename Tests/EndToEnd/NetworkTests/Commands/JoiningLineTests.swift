@@ -37,6 +37,23 @@ extension NetworkTests {
       #expect(everywhere.code == 0 && everywhere.json["joiningLine"] == .null, everywhere.summary)
     }
 
+    @Test func aGenesisTakesItsFoundersJoiningLines() throws {
+      defer { folder.remove() }
+      let made = initialise("east", "--address", "[2001:db8::7]:7470", "--json").json
+      let (line, key) = (made["joiningLine"].text, made["publicKey"].text)
+      func create(_ founder: String) -> Program.Result {
+        Program.run([
+          "genesis", "create", folder.path("genesis.json"), "--force", "--name", "one", "--network", "test", "--time",
+          "2026-03-02T08:00Z", "--custodian", key, "--listing-authority", key, "--validator", founder,
+        ])
+      }
+      let spelledOut = create("east=\(key)@[2001:db8::7]:7470")
+      try #require(spelledOut.code == 0, spelledOut.summary)
+      for text in [line, "  \(line) \r\n"] { #expect(create(text).output == spelledOut.output) }
+      let damaged = create(line.replacing(":7470/", with: ":7407/"))
+      #expect(damaged.code == 2 && damaged.error.contains("checksum does not match"), damaged.summary)
+    }
+
     @Test func withAGenesisTheNodeIsReadyAndTheOutputIsTheLine() throws {
       defer { folder.remove() }
       let chain = try makeGenesis()

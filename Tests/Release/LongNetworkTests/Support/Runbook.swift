@@ -44,7 +44,11 @@ struct Runbook {
     ]
     let script = replacements.reduce(blocks[place]) { $0.replacingOccurrences(of: $1.key, with: $1.value) }
     try #require(!script.contains(/systemctl|chronyc|journalctl/), "this would act on the test's own host: \(script)")
-    return try succeed("H=$D/\(home); export NOVATION_SOCKET=$H/novation.sock\n" + script)
+    // A devnet's node is not installed, so the commands do not find its configuration by themselves.
+    let configured = script.replacing(/novation (doctor|restore|backup|prune|start --check)\b(?!.*--config)/) {
+      "\($0.0) --config $H/novation.toml"
+    }
+    return try succeed("H=$D/\(home); export NOVATION_SOCKET=$H/novation.sock\n" + configured)
   }
 
   func startDevnet() throws {

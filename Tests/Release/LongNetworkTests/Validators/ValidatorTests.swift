@@ -53,6 +53,7 @@ extension NetworkTests {
       #expect(blocks[1].split(separator: "\n").count <= 6, "a replacement takes at most six commands")
       #expect(!Package.text("docs/validator-changes.md").contains(/\bsed -|\bdo sleep\b/))
       var groupKey = ""
+      var rotatedHome = "node2"
       func names() -> [String] { api("node0").get("/v1/validators").json["validators"].list.map { $0["name"].text } }
       for (place, block) in blocks.enumerated() {
         let result = try run(block)
@@ -75,15 +76,24 @@ extension NetworkTests {
         case 4: #expect(names() == ["node0", "node2", "node4", "node5"])
         case 5:
           let rotated = api("node0").get("/v1/validators").json["validators"][1]
-          #expect(rotated["name"].text == "node2" && rotated["address"].text == "127.0.0.1:\(ports["7477"] ?? 0)")
-          #expect(Moment.wait { api("next").status["role"].text == "validator" }, logs())
-          #expect(Moment.wait { api("node2").status["role"].text == "observer" }, logs())
+          #expect(rotated["name"].text == "node2")
+          guard Package.hasTodaysManual else {
+            // The page of release 0.6.0 rotates to a second node.
+            rotatedHome = "next"
+            #expect(rotated["address"].text == "127.0.0.1:\(ports["7477"] ?? 0)")
+            #expect(Moment.wait { api("next").status["role"].text == "validator" }, logs())
+            #expect(Moment.wait { api("node2").status["role"].text == "observer" }, logs())
+            break
+          }
+          #expect(result.output.contains("The next identity key is \(rotated["publicKey"].text)"), result.summary)
+          #expect(folder.read("d/node2/identity.key").contains(rotated["publicKey"].text), result.summary)
+          #expect(Moment.wait { api("node2").status["role"].text == "validator" }, logs())
         default: #expect(api("node0").get("/v1/validators").json["changes"].list.isEmpty)
         }
       }
       #expect(Moment.wait { api("node0").status["underlyings"][0]["fedValidators"].integer == 4 }, logs())
       // One group key throughout, and everybody has one state.
-      let present = ["node0", "node4", "node5", "next"]
+      let present = ["node0", "node4", "node5", rotatedHome]
       for name in present + ["node1", "node2", "node3"] { #expect(api(name).status["groupKey"].text == groupKey) }
       let certified = api("node0").status["certifiedHeight"].integer
       #expect(Moment.wait { api("node0").status["certifiedHeight"].integer > certified }, logs())
@@ -93,7 +103,7 @@ extension NetworkTests {
       // Every one of the four is needed to lose another: the network goes on without one.
       for pid in Nodes.processes(below: directory + "/node5/") { kill(pid, SIGKILL) }
       let goal = api("node0").height + 5
-      #expect(Moment.wait { ["node0", "node4", "next"].allSatisfy { api($0).height >= goal } }, logs())
+      #expect(Moment.wait { ["node0", "node4", rotatedHome].allSatisfy { api($0).height >= goal } }, logs())
     }
   }
 }
