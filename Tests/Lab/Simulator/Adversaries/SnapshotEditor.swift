@@ -42,7 +42,8 @@ package struct SnapshotEditor {
     let events = try (first...head.height).compactMap { height in
       try source.events(at: height).map { StoredEvents(height: height, bytes: $0) }
     }
-    let notes = try source.meta(LedgerMeta.history).map { [LedgerMeta.history: $0] } ?? [:]
+    var notes: [String: [UInt8]] = [:]
+    for name in [LedgerMeta.history, LedgerMeta.earlierHistory] { notes[name] = try source.meta(name) }
     try target.commit(LedgerCommit(blocks: blocks, changes: records, events: events, meta: notes))
   }
 

@@ -1,6 +1,7 @@
 // RESUME-12: all hosts lose their ledgers and come back from their backups, by the rehearsal in docs/recovery.md.
 
 import Clearing
+import Consensus
 import Execution
 import Foundation
 import Ledger
