@@ -71,7 +71,11 @@ extension NetworkTests {
       #expect(api.get("/v1/instruments?underlying=ETH").json["instruments"].list.count > 100)
 
       let proposal = try Package.runbook("propose", in: "docs/governance.md").replacing("sudo ", with: "")
-      #expect(try shell.run(proposal.replacing("/etc/novation", with: "alpha/keys")).contains("300 -> 400"))
+      // This node is not installed, and the page of release 0.6.0 names the installed key.
+      let local =
+        Package.hasTodaysManual
+        ? proposal + " --config alpha/novation.toml" : proposal.replacing("/etc/novation", with: "alpha/keys")
+      #expect(try shell.run(local).contains("300 -> 400"))
 
       // The rest changes the command of today's page.
       guard Package.hasTodaysManual else { return }
