@@ -229,6 +229,9 @@ public struct Doctor {
       isInUse = opened.isInUse
       // The node comes first.
       if isInUse { setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10) }
+      // A reader that freezes would make that node's ledger grow (BACKUP-4).
+      let freezeGuard = isInUse ? FreezeGuard() : nil
+      defer { freezeGuard?.end() }
       // Before the long read, during which a running node's file may grow.
       let outlook: LedgerOutlook? = try? LedgerOutlook(of: store, settings: node.configuration.ledger)
       let found: LedgerVerification
@@ -285,6 +288,12 @@ public struct Doctor {
     guard let head = try store.head(), head.height > node.genesis.base else { return }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
       return add("certificate", .bad, "\(store.path): \(fault)", repair)
+    }
+    // The keys of these votes come from the ledger itself, so they say nothing for one that came from elsewhere.
+    guard try TrustNote(in: store) != .unconfirmed else {
+      return add(
+        "certificate", .warning, "the ledger is unconfirmed: nothing outside it has vouched for its state yet",
+        "Run the node until it has reached its invitation's block. It serves nothing before that.")
     }
     let signed = try store.latestCertificate().map { "; the latest certificate is at height \($0.height)" } ?? ""
     fine("certificate", "a quorum signed the state at height \(head.height)\(signed)")
