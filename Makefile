@@ -60,6 +60,7 @@ test-systemd: dist lab ## the package, the tarball and the Ansible role on a rea
 	@Tests/EndToEnd/System/test-units.sh
 	@Tests/EndToEnd/System/test-services.sh
 	@Tests/EndToEnd/System/test-hosts.sh
+	@Tests/EndToEnd/System/test-turnover.sh
 	@Tests/EndToEnd/System/test-tarball.sh
 	@Tests/EndToEnd/System/test-ansible.sh
 	@Tests/EndToEnd/System/test-lost-disk.sh

@@ -24,7 +24,8 @@ start_host() {
 on() { leader=${leaders[$1]}; }
 failed() { for leader in "${leaders[@]}"; do inside journalctl --no-pager -n 15 -o cat -u 'novation*'; done; }
 socket=/run/novation/novation.sock
-in_sync() { [ "$(field $socket syncing)" = false ] && [ "$(field $socket peers)" = "$1" ]; }
+is_in_sync() { [ "$(field $socket syncing)" = false ]; }
+in_sync() { is_in_sync && [ "$(field $socket peers)" = "$1" ]; }
 above() { [ "$(field $socket height)" -gt "$1" ]; }
 public() { sed -n 's/.*public key *\([0-9a-f]\{64\}\).*/\1/p'; }
 # Points the feeder of host $1 at local venues, in the host's own network.
@@ -44,6 +45,7 @@ use_local_venues() {
 install_host() {
   machine "$package"
   machines[$1]=$root
+  echo "host$1" >"$root/etc/hostname"
   start_host "$1"
   inside ln -s "/packages/${package##*/}" .
   runbook host-install >>"$log"

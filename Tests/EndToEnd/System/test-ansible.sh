@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Follows "The short way" of docs/running-a-node.md with the real ansible-playbook, over SSH to containers with a real systemd.
-# It founds a network on the latest release, trades, and upgrades it to the files of `make dist` under load. Then another operator
-# joins, and a third founds a network of one. Exit code 77 means skipped, as with test-systemd.sh.
+# It founds a network on the latest release, trades, backs up, and upgrades it in place to the files of `make dist` under load.
+# Then another operator joins by invitation, and a third founds a network of one. Exit code 77 means skipped, as with test-systemd.sh.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 source "$PWD/Tests/EndToEnd/System/container.sh"
 for tool in ansible-playbook ansible-lint ssh ip; do
@@ -187,6 +187,40 @@ stop_trader() {
   [ "${BASH_REMATCH[1]}" -le "$2" ] || slow_traders+=("an order of $1 waited ${BASH_REMATCH[1]} ms, and the limit is $2 ms.")
 }
 
+configuration() { inside sh -c 'cd /etc/novation && sha256sum * | sha256sum' | cut -c 1-16; }
+back_up() { runbook host-backup >>"$log" && inside sh -c 'ls -d /var/lib/novation-backup/novation-*Z | wc -l'; }
+
+# Leaves a digest of each host's files in `configurations`.
+back_up_the_old_release() {
+  expect "the backups of release $old" "$(each back_up)" "1 1 1 1 1"
+  configurations=$(each configuration)
+}
+
+# The same files also mean that no host has got an invitation.
+keep_files_and_backups() {
+  local host old_backup height
+  expect "the configurations after the upgrade" "$(each configuration)" "$configurations"
+  for host in "${validators[@]}" gateway; do
+    on "$host"
+    inside novation backup verify /var/lib/novation-backup >>"$log" 2>&1 || refuse "$host's backup of $old does not verify"
+  done
+  expect "the backups of both releases" "$(each back_up)" "2 2 2 2 2"
+
+  on beta
+  old_backup=$(inside sh -c 'ls -d /var/lib/novation-backup/novation-*Z | head -n 1')
+  until_true 120 inside novation validator safe-to-stop
+  height=$(field $socket height)
+  inside systemctl stop novation
+  inside rm -r /var/lib/novation/ledger
+  inside novation restore --from "$old_backup" >>"$log" 2>&1 || refuse "the backup of $old was not restored"
+  inside systemctl start novation
+  until_true 120 has_passed "$height"
+  on alpha
+  until_true 180 inside novation validator safe-to-stop
+  expect "the configurations after the restore" "$(each configuration)" "$configurations"
+}
+has_passed() { [ "$(field $socket syncing)" = false ] && [ "$(field $socket height)" -gt "$1" ]; }
+
 stop_at_a_broken_host() {
   local fault=${machines[beta]}/etc/systemd/system/novation.service.d/fault.conf before after
   offer_release "$PWD/.build/dist"
@@ -256,13 +290,24 @@ join_as_another_operator() {
   grep -qx 'epsilon=[0-9a-f]\{64\}@192.0.2.15:7470' "$desk/share/public-keys/epsilon"
   cp "$desk/genesis.json" "$desk/share/"
   fails_with "but novation_chain is" "CHAIN=$(printf '0%.0s' {1..64}); ${join/inventory.yml/$share}"
+  rm "$desk/share/genesis.json"
+
   on alpha
   height=$(field $socket height)
-  succeeds "CHAIN=$chain; ${join/inventory.yml/$share}"
+  until_true 60 runbook invite
+  head -n 5 "${machines[alpha]}/root/invitation" >"$desk/share/invitation"
+  fails_with "cut short" "${site/inventory.yml/$share}"
+  cp "${machines[alpha]}/root/invitation" "$desk/share/"
+  fails_with "an invitation to another chain" "CHAIN=$(printf '0%.0s' {1..64}); ${join/inventory.yml/$share}"
+  expect "the changed hosts" "$(changed_hosts)" ""
+  succeeds "${site/inventory.yml/$share}"
+  printed "The invitation is for chain $chain"
   on epsilon
-  has_caught_up() { [ "$(field $socket height)" -gt "$height" ]; }
-  until_true 120 has_caught_up
+  until_true 120 has_passed "$height"
   inside systemctl is-active --quiet novation-oracle
+  inside grep -q "^gateways = .*$(grep -o '[0-9a-f]\{64\}' "$desk/public-keys/gateway")" /etc/novation/novation.toml
+  succeeds "${site/inventory.yml/$share}"
+  expect "the hosts that a second run changed" "$(changed_hosts)" ""
 }
 
 # Its host is installed by hand first, which the role must accept.
@@ -304,6 +349,7 @@ make_a_first_trade
 say "a second run changes nothing, and no secret has left its host"
 change_nothing
 find_no_secret
+back_up_the_old_release
 
 say "under load, the upgrade to $new stops at a broken host, and goes on after the repair"
 # Alice's client moves to the validator that restarts next, so she meets every restart. Bob trades through the gateway.
@@ -313,10 +359,12 @@ stop_at_a_broken_host
 finish_the_upgrade
 stop_trader alice 1000
 stop_trader bob 1000
+say "the hosts have kept their files, need no invitation, and can restore a backup of $old"
+keep_files_and_backups
 
 say "changed settings are checked, and restart only their hosts"
 change_settings
-say "another operator joins"
+say "another operator joins by invitation"
 join_as_another_operator
 say "a network of one needs permission to stall, and keeps its genesis"
 found_a_network_of_one

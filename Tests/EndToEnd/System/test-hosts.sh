@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plays four operators who set a network up by docs/running-a-node.md: four containers with a real systemd each, joined by a
 # bridge, with nothing but the package and the page's runbooks. Then one host loses its power and comes back, and
-# later loses its disk and is restored. A fifth joins as an observer behind nginx, and a sixth as a standby.
+# later loses its disk and is restored. By invitation, a fifth joins as an observer behind nginx, and a sixth as a standby.
 # Exit code 77 means skipped, as with test-systemd.sh.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 source "$PWD/Tests/EndToEnd/System/container.sh"
@@ -37,7 +37,8 @@ install_host 3
 cp -r "$former/etc/novation" "$root/root/copy"
 cp -r "$former/var/lib/novation-backup" "$root/root/backups"
 runbook restore-files COPY=/root/copy >>"$log"
-runbook restore-ledger BACKUPS=/root/backups >>"$log"
+runbook restore-backups BACKUPS=/root/backups >>"$log"
+runbook restore-ledger >>"$log"
 use_local_venues 3
 runbook host-start
 until_true 60 in_sync 3
@@ -48,11 +49,11 @@ say "an observer joins, and serves traders through nginx"
 machine "$package"
 machines+=("$root")
 chroot "$root" apt-get install --yes --no-install-recommends nginx >>"$log" 2>&1
-cp "${machines[0]}/root/genesis.json" "$root/root/"
 start_host 4
 inside ln -s "/packages/${package##*/}" .
 runbook host-install >>"$log"
-runbook observer "CHAIN=$chain" >>"$log"
+invite 0 4
+runbook observer >>"$log"
 until_true 60 above "$((height + 3))"
 expect "the fifth host's role" "$(field $socket role)" observer
 block trading-listener >>"$root/etc/novation/novation.toml"
@@ -66,8 +67,8 @@ until_true 60 inside novation chain BTC --node https://127.0.0.1 --ca-file $tls/
 
 say "a standby joins"
 install_host 5
-cp "${machines[0]}/root/genesis.json" "$root/root/"
-line=$(runbook standby-init "CHAIN=$chain" ADDRESS=192.0.2.15:7470 | tail -n 1)
+invite 0 5
+line=$(runbook standby-init ADDRESS=192.0.2.15:7470 | tail -n 1)
 use_local_venues 5
 runbook host-start
 for host in 0 1 2; do
@@ -75,6 +76,7 @@ for host in 0 1 2; do
   runbook standby-nominate "LINE=$line" >>"$log"
 done
 on 5
+until_true 60 is_in_sync
 runbook standby-rejoin >>"$log"
 on 0
 has_standby() { [ "$(field $socket readyStandbys)" = 1 ]; }

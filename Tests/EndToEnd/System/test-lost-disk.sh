@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Founds the example's four validators, standby and gateway on this release with the real ansible-playbook. Then three validators
 # lose their disks in turn, and "A lost host" of docs/recovery.md brings the network back to four and a standby: by self-healing,
-# by a replacement, and by a restore. Needs what test-ansible.sh needs. Exit code 77 means skipped.
+# by a replacement, and by a restore. The playbook invites each of them, and accepts a key that was rotated in place.
+# Needs what test-ansible.sh needs. Exit code 77 means skipped.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 source "$PWD/Tests/EndToEnd/System/container.sh"
 for tool in ansible-playbook scp ip; do
@@ -13,7 +14,6 @@ source "$PWD/Tests/EndToEnd/System/ansible-controller.sh"
 
 declare -A addresses=([alpha]=192.0.2.10 [beta]=192.0.2.11 [gamma]=192.0.2.12 [delta]=192.0.2.13 [gateway]=192.0.2.14 [spare]=192.0.2.20)
 site=$(block "ansible-site")
-signed=(--key /etc/novation/identity.key --password-file /etc/novation/identity.password)
 
 start_empty() {
   start_host "$1" "${addresses[$1]}"
@@ -22,6 +22,7 @@ start_empty() {
 lose() { lose_host "$1" "${addresses[$1]}"; }
 saved_key() { grep -o '[0-9a-f]\{64\}' "$desk/public-keys/$1"; }
 process() { on "$1" && inside systemctl show --value --property=InvocationID novation; }
+was_invited() { [ -s "${machines[$1]}/etc/novation/invitation" ] || refuse "the playbook did not invite $1"; }
 has_no_note() { if grep -A 3 'Say what is left to do' "$output" | grep -q msg; then refuse "the playbook left something to do"; fi; }
 
 failed() {
@@ -94,7 +95,7 @@ found_the_network() {
 
 move_a_port() {
   refused_with "novation validator propose address beta 192.0.2.11:7471" "$site -e novation_port=7471"
-  vote_on alpha inside novation validator propose address beta 192.0.2.11:7471 "${signed[@]}"
+  vote_on alpha inside novation validator propose address beta 192.0.2.11:7471
   approve_on gamma delta
   echo 'novation_port: 7471' >"$desk/host_vars/beta/port.yml"
   succeeds "$site --limit beta"
@@ -134,6 +135,7 @@ replace_a_key() {
   refused_with "gamma does not have the identity key $(saved_key gamma) of the validator gamma" "$site $others"
   refused_with "no node of this run can tell" "$site --limit gamma"
   succeeds "$(block "lost-new-key") $others"
+  was_invited gamma
   printed "novation validator propose replace gamma gamma $(saved_key gamma) 192.0.2.12:7470"
   refused_with "Until then, the playbook needs" "$site $others"
   vote_on alpha runbook lost-propose NAME=gamma "LINE=$(cat "$desk/public-keys/gamma")"
@@ -148,7 +150,23 @@ enlist_a_new_standby() {
   sed -i '/^    delta:/d; s/^\( *\)spare:.*/&\n\1delta: {ansible_host: 192.0.2.13}/' "$desk/inventory.yml"
   succeeds "$site"
   has_no_note
+  was_invited delta
   await_four 30 "alpha beta gamma spare / delta"
+}
+
+rotate_a_key() {
+  local key rotation
+  key=$(saved_key gamma)
+  on gamma
+  runbook rotate-key >"$output" &
+  rotation=$!
+  until_true 60 grep -q 'novation validator approve [0-9]' "$output"
+  approve_on alpha beta
+  wait "$rotation" || refuse "the rotation failed"
+  await_four 120 "alpha beta gamma spare / delta"
+  succeeds "$site"
+  has_no_note
+  [ "$(saved_key gamma)" != "$key" ] || refuse "the playbook has not saved gamma's new key"
 }
 
 # Whether delta takes the seat meanwhile is a race, and the manual's steps are the same either way.
@@ -159,6 +177,7 @@ restore_a_key() {
   lose beta
   start_empty beta
   succeeds "COPY=copy HOST=${addresses[beta]}; $(block "lost-restore")"
+  was_invited beta
   expect "beta's key" "$(saved_key beta)" "$key"
   await_four 900 "(alpha beta gamma spare / delta|alpha delta gamma spare / beta)"
 }
@@ -176,6 +195,8 @@ say "gamma loses its disk without a standby or a backup, and is replaced"
 replace_a_key
 say "delta becomes the new standby"
 enlist_a_new_standby
+say "gamma rotates its key in place"
+rotate_a_key
 say "beta loses its disk, and is restored from a copy that root made"
 restore_a_key
 say "${bold}passed${plain} in $SECONDS s"

@@ -31,4 +31,4 @@
       ansible.builtin.import_tasks: save.yml
       vars:
         _novation_path: "{{ _novation_seat_file }}"
-        _novation_content: "{{ _novation_joined.settings | to_nice_yaml }}"
+        _novation_content: "{{ _novation_joined.settings | default({}) | to_nice_yaml }}"

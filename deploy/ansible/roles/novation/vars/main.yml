@@ -35,7 +35,8 @@ _novation_base_settings:
     gateways: "{{ novation_gateways | map('novation_public_key', _novation_keys_folder) | list }}"
 _novation_given_settings: "{{ novation_settings | combine(novation_host_settings, recursive=true) }}"
 # What the invitation of another operator has said about a seat. Its gateways join the inventory's.
-_novation_seat_settings: "{{ _novation_seat_file | novation_file_in_base64 | b64decode | from_yaml | default({}, true) if _novation_role == 'validator' else {} }}"
+_novation_saved_seat: "{{ _novation_seat_file | novation_file_in_base64 | b64decode | from_yaml | default({}, true) }}"
+_novation_seat_settings: "{{ _novation_saved_seat if _novation_role == 'validator' else {} }}"
 _novation_default_settings: "{{ _novation_base_settings | combine(_novation_seat_settings, recursive=true, list_merge='append_rp') }}"
 _novation_node_text: "{{ _novation_default_settings | combine(_novation_given_settings, recursive=true) | novation_toml }}"
 _novation_feeder_settings: "{{ novation_feeder_settings | novation_with_venues(_novation_host.venue_keys) }}"
