@@ -2413,7 +2413,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     Conflict:
-      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), it could close a shard (aheadOfAnchor, notInstalled, notBonded, anchorUnknown), the node is not a validator, or it belongs to a shard and takes no prices (notOnShard). The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
+      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), too few validators could follow its upgrade (notInstalled), it could close a shard (aheadOfAnchor, notBonded, anchorUnknown), the node is not a validator, or it belongs to a shard and takes no prices (notOnShard). The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
       content:
         application/json:
           schema:

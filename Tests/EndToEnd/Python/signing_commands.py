@@ -89,7 +89,7 @@ USES: dict[str, str] = {
     "validator propose operator-key": "0 bob",
     "validator propose address": "0 $NODE",
     "validator propose data": "0",
-    "validator propose upgrade": "8 --from 1000",
+    "validator propose upgrade": "8 --at 2099-01-01",
     "validator propose parameter": "sealing 1",
     "validator propose underlying": "SOL",
     "validator propose custodian": "bob",

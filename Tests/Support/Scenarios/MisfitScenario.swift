@@ -37,7 +37,8 @@ public struct MisfitScenario: Hashable, Sendable {
     self.misfit = misfit
     self.victim = victim
     self.isNeeded = isNeeded
-    self.version = version
+    // A timed upgrade waits for the new set to be ready (UPGRADE-3), so only one at a height makes a node unfit.
+    self.version = misfit == .outdated ? min(version, 6) : version
   }
 
   /// Version 5 has the same protection without the reasons. Version 4 changes the set once an epoch, and keeps no outcomes.

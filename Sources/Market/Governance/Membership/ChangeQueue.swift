@@ -231,7 +231,7 @@ public struct ChangeQueue: StateTables {
         // V5
         case .remove(let leaver), .replace(let leaver, _): earlier.change.subject == leaver
         // V13
-        case .upgrade, .timedUpgrade: earlier.change.targetVersion != nil
+        case .upgrade, .timedUpgrade: earlier.change.isUpgrade
         // VER-8
         case .parameter(let new): earlier.change.parameter == new.parameter
         default: false
@@ -245,9 +245,9 @@ public struct ChangeQueue: StateTables {
     _ change: ValidatorChange, as id: ChangeID, under constraints: ChangeConstraints, in context: GovernanceContext
   ) throws(GovernanceError) {
     // V11
-    if let version = change.targetVersion {
+    if change.isUpgrade {
       let rules = ProtocolRules(version: constraints.version)
-      guard version == rules.version &+ 1, Self.isAhead(change, under: rules, in: context) else { throw .badUpgrade }
+      guard change.follows(rules.version), Self.isAhead(change, under: rules, in: context) else { throw .badUpgrade }
       return
     }
     if case .parameter(let new) = change {

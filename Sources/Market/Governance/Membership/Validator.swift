@@ -113,6 +113,8 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
 
   var timedUpgrade: TimedUpgrade? { if case .timedUpgrade(let upgrade) = self { upgrade } else { nil } }
 
+  public var isUpgrade: Bool { upgrade != nil || timedUpgrade != nil }
+
   /// The version to which an upgrade of either kind leads; nil for any other change.
   public var targetVersion: ProtocolVersion? { upgrade?.version ?? timedUpgrade?.version }
 

@@ -114,3 +114,8 @@ public struct ProtocolState: StateTables {
     }
   }
 }
+
+extension ValidatorChange {
+  /// Whether it is an upgrade to the version after `present`. An upgrade can skip none (V11).
+  func follows(_ present: ProtocolVersion) -> Bool { targetVersion == present &+ 1 }
+}

@@ -34,9 +34,9 @@ public struct UpgradeGate: StateTables {
   func declaredVersion(of identity: PublicKey) -> ProtocolVersion? { declarations[HealthKey(identity)]?.version }
 
   /// Replaces what the validator has declared before, so a lower version takes that back.
-  mutating func declare(_ version: ProtocolVersion, for identity: PublicKey, under present: ProtocolVersion) {
-    if version > present {
-      declarations.put(Declaration(version: version), for: HealthKey(identity))
+  mutating func declare(_ newest: ProtocolVersion, for identity: PublicKey, under present: ProtocolVersion) {
+    if newest > present {
+      declarations.put(Declaration(version: newest), for: HealthKey(identity))
     } else {
       declarations.remove(HealthKey(identity))
     }
@@ -57,8 +57,8 @@ public struct UpgradeGate: StateTables {
     chosen.put(Upgrade(version: decided.version, from: from), for: SingletonKey())
   }
 
-  private func isReady(_ members: Members, for version: ProtocolVersion) -> Bool {
-    let ready = members.validators.count { declaredVersion(of: $0.key) ?? 0 >= version }
+  private func isReady(_ members: Members, for target: ProtocolVersion) -> Bool {
+    let ready = members.validators.count { declaredVersion(of: $0.key) ?? 0 >= target }
     return ready >= members.quorum || Mutant.has(.upgradeIgnoresReadiness)
   }
 

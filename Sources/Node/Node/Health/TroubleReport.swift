@@ -36,9 +36,11 @@ public struct TroubleReport: Sendable {
       health.isOutOfDescriptors
       ? "\(Self.descriptorsPrefix), so it accepts no connections: raise LimitNOFILE, or the system's fs.file-max" : nil
     let isAlone = host.connectedPeers == 0 && !replica.followsObserver
+    // Outdated nodes stop at an activation, and then nothing is wrong with their addresses.
+    let unreached = NodeWarnings.activationStall(replica, host) == nil ? host.unreachedPeers : []
     unreachedPeers =
       host.identityKey.map {
-        PeerAdvice.warnings(about: host.unreachedPeers, isAlone: isAlone, chain: replica.chain, ownKey: $0)
+        PeerAdvice.warnings(about: unreached, isAlone: isAlone, chain: replica.chain, ownKey: $0)
       } ?? []
     prices = health.priceWarnings
     let isStalled = NodeWarnings.standstill(host.sinceLastBlock, heartbeat: replica.settings.consensus.heartbeat) != nil

@@ -71,7 +71,7 @@ private struct FailureWording {
       "The set has changed since healing chose it. Healing chooses again at the end of the epoch."
     case .noLongerFits:
       "It no longer fits the set, which has changed or lacks a change that this one needed. Propose it again if it is still wanted."
-    case .lapsed where outcome.change.targetVersion != nil:
+    case .lapsed where outcome.change.isUpgrade:
       "It lapsed, because no quorum approved it within a week and the first half of its notice. Propose it again if it is still wanted."
     case .lapsed: "It lapsed, because no quorum approved it within a week. Propose it again if it is still wanted."
     case .keyJailed: "The key that it would bring in is barred for an offence. Use another key."

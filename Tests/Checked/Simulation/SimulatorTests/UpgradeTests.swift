@@ -57,6 +57,16 @@ import Testing
     #expect(Simulation(options).run().traceHash == report.traceHash)
   }
 
+  @Test(arguments: [false, true]) func `UPGRADE-1 UPGRADE-3: a flood of blocks brings no upgrade forward`(
+    isQuorumLate: Bool
+  ) {
+    let report = Simulation(.floodedUpgrade(seed: 1, isQuorumLate: isQuorumLate)).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.marks[.upgradeActivated] == 1 && report.marks[.outdatedNodeHalted] == 1)
+    // The heartbeat alone would make 100 blocks.
+    #expect(report.height > 150)
+  }
+
   @Test func ver4AHeaderOfTheWrongVersionCostsItsLeaderTheView() {
     var options: SimulationOptions = .calm(seed: 3, duration: 5 * Duration64.second)
     options.adversaries = [AdversaryAssignment(validator: 1, kind: .versionForger)]

@@ -54,6 +54,8 @@ final class Rollout {
 
   /// A block is final for the first time.
   func sees(finalAt height: Height, _ simulation: Simulation) {
+    // A flood is meant to be the only trouble of its run.
+    guard !plan.isFlooded else { return BlockFlooder.makeNextBlock(simulation) }
     guard let activation = governance.activation, height + Self.window >= activation,
       height <= activation + Self.window, random.below(4) == 0
     else { return }
@@ -69,7 +71,8 @@ final class Rollout {
 
   /// May crash a host that is writing the activation block, or has just written it and not yet its new journal.
   func interrupt(_ commit: LedgerCommit, at host: SimulatedHost, _ simulation: Simulation) {
-    guard !simulation.isHealed, host.isUp, commit.blocks.contains(where: { $0.height == governance.activation }),
+    guard !simulation.isHealed, !plan.isFlooded, host.isUp,
+      commit.blocks.contains(where: { $0.height == governance.activation }),
       random.below(6) == 0
     else { return }
     simulation.note(.crashDuringActivation)

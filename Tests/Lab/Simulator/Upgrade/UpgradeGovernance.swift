@@ -67,7 +67,7 @@ struct UpgradeGovernance {
     init(_ clearing: ClearingHouse, next: ProtocolVersion) {
       (height, version, upgrade) = (clearing.height, clearing.protocolVersion, clearing.upgrade)
       activatedAt = clearing.activations.last { $0.version == next }?.record.height
-      proposals = clearing.changes.filter { if case .upgrade = $0.record.change { true } else { false } }
+      proposals = clearing.changes.filter { $0.record.change.targetVersion != nil }
     }
   }
 
@@ -101,6 +101,7 @@ struct UpgradeGovernance {
   }
 
   private mutating func propose(after height: Height, at host: SimulatedHost, _ simulation: Simulation) {
+    guard !host.rules.schedulesUpgradesByTime else { return proposeTime(at: host, simulation) }
     var from: Height = height + plan.notice
     let epoch: UInt64 = simulation.options.epochBlocks
     // Before version 5, validator changes take effect at the start of the third epoch at the earliest.
@@ -109,6 +110,13 @@ struct UpgradeGovernance {
     plan.notice += 4
     nextProposal = simulation.now + Self.proposalPause
     simulation.order(.proposeChange(.upgrade(Upgrade(version: simulation.options.nextVersion, from: from))), by: host)
+  }
+
+  private mutating func proposeTime(at host: SimulatedHost, _ simulation: Simulation) {
+    guard let now = host.process?.replica.clearing.timestamp else { return }
+    nextProposal = simulation.now + Self.proposalPause
+    let upgrade = TimedUpgrade(version: simulation.options.nextVersion, time: now + plan.noticeTime)
+    simulation.order(.proposeChange(.timedUpgrade(upgrade)), by: host)
   }
 
   /// VER-2: now and then, and at every turn shortly before the activation. A Byzantine validator's host checks its own
@@ -161,7 +169,7 @@ struct UpgradeGovernance {
     for (id, record) in voter.process?.replica.clearing.changes ?? []
     where record.approvedAt == nil && !record.approvals.contains(voter.signer.publicKey) {
       switch record.change {
-      case .upgrade, .parameter:
+      case .upgrade, .timedUpgrade, .parameter:
         simulation.order(.approveChange(id), by: voter)
         approvals[voter.number] = simulation.load.nextTicket
       default: break

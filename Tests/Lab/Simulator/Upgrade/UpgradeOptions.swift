@@ -9,6 +9,10 @@ public struct UpgradeOptions: Sendable {
   /// When the upgrade is first proposed, and how many blocks ahead of its activation.
   public var proposeAt: Instant = 5 * Duration64.second
   public var notice: Height = 40
+  /// The notice of an upgrade that names a time (UPGRADE-1).
+  public var noticeTime: Instant = 6 * Duration64.second
+  /// A trader makes blocks as fast as it can until the upgrade is active.
+  public var isFlooded: Bool = false
   /// How often a decided upgrade is withdrawn, and how often postponed, before it may activate.
   public var withdrawals: Int = 0
   public var postponements: Int = 0
@@ -60,6 +64,21 @@ extension SimulationOptions {
     options.upgrade = plan
     if random.below(3) == 0 { options.stateSync = StateSyncOptions(&random) }
     options.hasOracle = options.isKnownToModel && options.stateSync == nil
+    return options
+  }
+
+  /// A trader floods a network of the newest version with blocks, while it is upgraded to the one after. Three of the four
+  /// machines get their program at once, or else only some seconds after the upgrade's time. The last one gets it when it halts.
+  public static func floodedUpgrade(seed: UInt64, isQuorumLate: Bool) -> Self {
+    var options: Self = .calm(seed: seed, duration: 20 * Duration64.second)
+    options.load.rate = 2_000
+    options.heartbeat = 200 * Duration64.millisecond
+    options.hasOracle = false
+    var plan = UpgradeOptions()
+    plan.proposeAt = Duration64.second
+    plan.isFlooded = true
+    plan.replacements = [0, 0, isQuorumLate ? 11 * Duration64.second : 0, nil]
+    options.upgrade = plan
     return options
   }
 

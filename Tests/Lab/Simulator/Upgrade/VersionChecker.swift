@@ -15,6 +15,8 @@ final class VersionChecker {
   private var premature: Set<Digest> = []
   /// The group key in the last state of the old version that was seen.
   private var groupKeyBefore: PublicKey?
+  /// The time of the last timed upgrade that was seen decided.
+  private var agreedTime: Timestamp?
 
   init(_ founding: Committee) { versions = [founding.epoch: founding.protocolRules.version] }
 
@@ -59,10 +61,25 @@ final class VersionChecker {
       simulation.violate("VER-3: the activation block ends its committee", "\(who), ordered under \(rules.version)")
     }
     guard !isActive else { return }
+    agreedTime = process.replica.clearing.timedUpgrade?.time ?? agreedTime
+    if agreedTime != nil, process.replica.clearing.upgrade != nil {
+      let ready = simulation.hosts.count { $0.newestVersion >= next }
+      if ready < process.replica.committee.quorum {
+        simulation.violate("UPGRADE-3: an upgrade waits for a quorum", who)
+      }
+    }
+    if block.executed.endsCommittee, process.replica.clearing.protocolVersion == next {
+      checkTimedActivation(by: block.header, who, simulation)
+    }
     groupKeyBefore = groupKeyBefore ?? process.replica.groupKeys?.groupKey
     for outcome in block.executed.result.outcomes where premature.contains(outcome.hash) {
       simulation.note(.prematureActionOrdered)
       if outcome.rejection != .malformed { simulation.violate("VER-2: a premature action does not decode", who) }
     }
+  }
+
+  private func checkTimedActivation(by header: Header, _ who: Witness, _ simulation: Simulation) {
+    guard let agreedTime else { return }
+    if header.timestamp < agreedTime { simulation.violate("UPGRADE-1: no upgrade comes before its time", who) }
   }
 }

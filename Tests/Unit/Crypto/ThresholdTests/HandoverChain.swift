@@ -26,6 +26,8 @@ struct HandoverChain {
   var cheats: Set<Int> = []
   var blockTime: Int64 = 250 * Duration64.millisecond
   var minimumEpoch: Int64 = 4 * Duration64.second
+  /// Nil before protocol version 7.
+  var minimumPhase: Int64?
   /// Nil for protocol version 4.
   var terms: HandoverTerms? = HandoverTerms()
   /// Whether the schedule is rebuilt from its stored records after every block.
@@ -60,11 +62,11 @@ struct HandoverChain {
         speak(as: member, in: running)
       }
     }
-    let steps = schedule.endBlock(
-      height, next: next.map(committee),
-      terms: KeyScheduleTerms(
-        time: time, minimumEpoch: minimumEpoch, rekeyAfter: Duration64.day, dealsFromRepairedShares: true,
-        handover: terms))
+    var blockTerms = KeyScheduleTerms(
+      time: time, minimumEpoch: minimumEpoch, rekeyAfter: Duration64.day, dealsFromRepairedShares: true, handover: terms
+    )
+    blockTerms.minimumPhase = minimumPhase
+    let steps = schedule.endBlock(height, next: next.map(committee), terms: blockTerms)
     if !steps.isEmpty { story[height] = steps }
     if let ceremony = schedule.running?.ceremony, ceremony.id != ceremonies.last?.id { ceremonies.append(ceremony) }
     if restarts { schedule = try restored() }
@@ -132,7 +134,8 @@ struct HandoverChain {
     fresh.restore(
       try WireReader.decode(KeySchedule.Record.self, from: schedule.record.wireBytes),
       supplement: try WireReader.decode(KeySchedule.Supplement.self, from: schedule.supplement.wireBytes),
-      handover: try WireReader.decode(HandoverRecord.self, from: schedule.handoverRecord.wireBytes))
+      handover: try WireReader.decode(HandoverRecord.self, from: schedule.handoverRecord.wireBytes),
+      pace: try schedule.pace.map { try WireReader.decode(CeremonyPace.self, from: $0.wireBytes) })
     if let since = schedule.record.running?.since, since < height {
       for past in since + 1...height {
         for message in accepted[past] ?? [] { #expect(fresh.apply(message) == nil) }
@@ -143,6 +146,7 @@ struct HandoverChain {
     #expect(fresh.running?.ceremony.id == schedule.running?.ceremony.id)
     #expect(fresh.running?.ceremony.required == schedule.running?.ceremony.required)
     #expect(fresh.running?.phase == schedule.running?.phase && fresh.running?.silent == schedule.running?.silent)
+    #expect(schedule.handover != nil || fresh.running?.deadline == schedule.running?.deadline)
     return fresh
   }
 }
