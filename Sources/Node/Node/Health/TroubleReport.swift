@@ -37,7 +37,9 @@ public struct TroubleReport: Sendable {
       ? "\(Self.descriptorsPrefix), so it accepts no connections: raise LimitNOFILE, or the system's fs.file-max" : nil
     let isAlone = host.connectedPeers == 0 && !replica.followsObserver
     // Outdated nodes stop at an activation, and then nothing is wrong with their addresses.
-    let unreached = NodeWarnings.activationStall(replica, host) == nil ? host.unreachedPeers : []
+    let activationStall = ActivationStall.warning(
+      in: replica.clearing, finalHeight: replica.finalHeight, validators: NodeWarnings.versions(replica, host))
+    let unreached = activationStall == nil ? host.unreachedPeers : []
     unreachedPeers =
       host.identityKey.map {
         PeerAdvice.warnings(about: unreached, isAlone: isAlone, chain: replica.chain, ownKey: $0)
