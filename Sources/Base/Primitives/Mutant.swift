@@ -70,6 +70,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case probeReachesEngine
   // State sync.
   case renumberedCommitteeUnknown, stalledChainNotCut
+  // Joining.
+  case invitedBlockNotCompared, unconfirmedLedgerUnmarked, groupKeyVouchesAlone
   // Tuning.
   case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
   case calmMarketSkipsGathering, voterSkipsGathering, leaderWaitsOutInterval

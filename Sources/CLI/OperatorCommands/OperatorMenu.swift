@@ -3,7 +3,8 @@ package import ArgumentParser
 /// This module's commands, in the order of the help.
 package enum OperatorMenu {
   package static let operate: [any ParsableCommand.Type] = [
-    InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
+    InitCommand.self, InviteCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self,
+    AttestCommand.self,
     InstrumentCommand.self, OracleCommand.self, TuneCommand.self, RiskCommand.self, ReportCommand.self,
     PauseAfterFailureCommand.self,
   ]

@@ -81,8 +81,11 @@ public enum Effect: Sendable {
   /// CKPT-4: keep a part of the state that is fetched, and answer with `.stateKept`. `Checkpoint.place` begins another
   /// state and ends what was kept of the former.
   indirect case keepState(StateQuery, [UInt8])
-  /// CKPT-5: everything of this state is kept. Make a ledger of it, and start this node again from there.
+  /// CKPT-5: everything of this state is kept. Make a ledger of it, with the note of `Replica.confirmation`, and start this node
+  /// again from there.
   indirect case adoptState(Checkpoint)
+  /// JOIN-3: the ledger of this unconfirmed node has been vouched for. Start the node again from it.
+  case confirmed
   /// The transaction of this ticket is final and executed. `isFast`: finality rests on first votes alone (CONS-7).
   indirect case receipt(ticket: UInt64, Receipt, isFast: Bool)
   /// The transaction of this ticket was not taken, and this node has not passed it on before (ANSWER-1). Or a read was not.

@@ -32,6 +32,7 @@ extension Replica {
 
   /// Takes consecutive final blocks above the last executed one.
   mutating func take(_ sent: [FinalBlock], from peer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
+    guard confirmation.takesBlocks else { return }
     catchUp.answered(by: Int(peer))
     // A block that became final through a descendant carries that one's certificate: what comes after the last block with
     // a certificate of its own is for the next answer.
@@ -154,9 +155,10 @@ extension Replica {
     return max(validatorHeight, catchUp.isTold ? certifier.highestCertified : observerService.overlay.provenHeight)
   }
 
-  /// Whether an honest validator has blocks that this node has not executed for a while.
+  /// Whether an honest validator has blocks that this node has not executed for a while, or this node is unconfirmed.
   public var isBehind: Bool {
     guard role.isValidator else {
+      guard confirmation.isConfirmed else { return true }
       return !(catchUp.isTold || observerService.overlay.hasSource) || networkHeight > finalHeight + 8
     }
     return catchUp.highest > finalHeight + 8 && catchUp.honest(f: committee.f) > finalHeight + 8

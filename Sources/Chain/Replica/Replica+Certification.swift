@@ -161,7 +161,8 @@ extension Replica {
     if role.isValidator { journal.append(.groupCertificate(certificate), into: &effects) }
     blocks.attach(certificate)
     // Of a committee without this node: the shares that it had in a former one are of no more use, to anybody.
-    if role.isObserver, committee.epoch > 0, certificate.epoch == committee.epoch, let active = system.finalKeys.active,
+    if role.isObserver, confirmation.isConfirmed, committee.epoch > 0, certificate.epoch == committee.epoch,
+      let active = system.finalKeys.active,
       certifier.keeper.certified(epoch: active.epoch)
     {
       effects.append(.keepSecrets(certifier.keeper.contents))
@@ -174,7 +175,7 @@ extension Replica {
 
   /// What follows from the last final block: whose shares stayed away, and which nonces are missing.
   mutating func attendToKeys(at now: Moment, into effects: inout [Effect]) {
-    guard executor.system.keys.settings.isOn else { return }
+    guard executor.system.keys.settings.isOn, confirmation.isConfirmed else { return }
     let (height, view) = (finalHeight, consensus.view)
     // Asked after every step, and mostly nothing has moved.
     if certifier.hasAttended(to: height, view: view) { return }

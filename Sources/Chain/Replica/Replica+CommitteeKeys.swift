@@ -23,6 +23,7 @@ extension Replica {
 
   /// After each final block. What a full lane refuses is sent again like anything else that the chain lacks.
   mutating func holdCommitteeKeys(after header: Header, at now: Moment, into effects: inout [Effect]) {
+    guard confirmation.isConfirmed else { return }
     let schedules: CommitteeKeySchedules = system.finalCommitteeKeys
     let isNearTip: Bool = networkHeight < header.height.saturatingAdding(Self.ceremonyLagMax)
     if keyring.follow(schedules, seeds: isNearTip ? certifier.source : nil) {

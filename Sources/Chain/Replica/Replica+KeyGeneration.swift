@@ -19,6 +19,8 @@ extension Replica {
     let (schedule, height) = (system.finalKeys, header.height)
     guard schedule.settings.isOn else { return }
     followReplacement(in: schedule, at: height, now, into: &effects)
+    // JOIN-4: a false chain must neither get this node's secrets nor make it erase them.
+    guard confirmation.isConfirmed else { return }
     guard let running = schedule.running else {
       return certifier.leaveCeremony(blockTime: header.timestamp, into: &effects)
     }
@@ -102,7 +104,9 @@ extension Replica {
       certifier.forgetCertificates(from: height)
       blocks.forgetGroupCertificates(from: height)
       certifier.retire(before: epoch)
-      if certifier.keeper.certified(epoch: epoch) { effects.append(.keepSecrets(certifier.keeper.contents)) }
+      if confirmation.isConfirmed, certifier.keeper.certified(epoch: epoch) {
+        effects.append(.keepSecrets(certifier.keeper.contents))
+      }
     }
     if let certificate = certifier.releaseHeld(at: height, by: schedule) { keep(certificate, into: &effects) }
     guard schedule.replacement.isUnderWay, let index, !ordering.isLaneSuspended, !isBehind,

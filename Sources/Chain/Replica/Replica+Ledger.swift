@@ -39,6 +39,8 @@ extension Replica {
       guard let block = blocks[hash], let unstored = unstored(block) else { return }
       let executed = unstored.executed
       if let fault = divergence(at: block, executed) { return effects.append(.halt(fault)) }
+      confirmation.judge(block, stateRoot: executed.stateRoot, orderedBy: committee, scheme: scheme)
+      if let conflict = confirmation.conflict { return effects.append(.halt(conflict)) }
       stored.append(unstored.stored)
       votes.add(block)
       events.append(StoredEvents(height: block.header.height, bytes: executed.events))
@@ -57,6 +59,7 @@ extension Replica {
       meta[LedgerMeta.earlierHistory] = blocks[top.header.parentHash]?.history.wireBytes
     }
     if let ballot = role.ballot { meta[LedgerMeta.ballot] = ballot.wireBytes }
+    if !Mutant.has(.unconfirmedLedgerUnmarked) { meta[TrustNote.key] = confirmation.note?.bytes }
     var commit: LedgerCommit = LedgerCommit(
       blocks: stored, certificates: certificates(through: commits.committing), events: events,
       meta: meta)
@@ -159,6 +162,7 @@ extension Replica {
     expectValidators(at: now.monotonic, into: &effects)
     succeedIfDue(at: now, into: &effects)
     stopIfOutdated(into: &effects)
+    if confirmation.isComplete(committed: height) { effects.append(.confirmed) }
   }
 
   /// They are verified again, since the group's key may have been replaced after they were journaled.

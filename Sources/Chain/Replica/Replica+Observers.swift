@@ -29,8 +29,10 @@ extension Replica {
   mutating func admit(_ observer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
     laterPeers.disconnected(observer)
     observerService.admit(observer, at: now.monotonic)
-    effects.append(.send(to: observer, .tip(committed)))
-    if let newest = certifier.newest { effects.append(.send(to: observer, .certificate(newest))) }
+    effects.append(.send(to: observer, .tip(servedHeight)))
+    if confirmation.isConfirmed, let newest = certifier.newest {
+      effects.append(.send(to: observer, .certificate(newest)))
+    }
   }
 
   /// OBS-1: the cheap checks first. The first byte of a message is its kind.

@@ -21,16 +21,16 @@ extension Replica {
   }
 
   mutating func resumeFetch(of checkpoint: Checkpoint, in archive: any StateArchive) {
-    sync.resume(checkpoint, in: archive, committed: committed, pin: ownPin)
+    if let trusted = syncTrust { sync.resume(checkpoint, in: archive, committed: committed, trusting: trusted) }
   }
 
   mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, at now: Moment) {
-    sync.take(successions, from: peer, pin: ownPin, now: now.wall)
+    sync.take(successions, from: peer, pin: syncTrust?.pin, now: now.wall)
   }
 
   /// At each tick.
   mutating func syncState(at now: Instant, into effects: inout [Effect]) {
-    guard sync.isActive else { return }
+    guard sync.isActive, confirmation.isConfirmed || confirmation.awaited != nil else { return }
     var due: [SyncEffect] = []
     sync.tick(syncContext, at: now, into: &due)
     perform(&due, at: now, into: &effects)
@@ -40,10 +40,12 @@ extension Replica {
   mutating func take(
     _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, at moment: Moment, into effects: inout [Effect]
   ) {
+    guard confirmation.isConfirmed || confirmation.awaited != nil else { return }
     let now: Instant = moment.monotonic
     var due: [SyncEffect] = []
     if query == .newest {
-      sync.consider(bytes, from: peer, syncContext, pin: ownPin, at: now, wall: moment.wall, into: &due)
+      guard let trusted = syncTrust else { return }
+      sync.consider(bytes, from: peer, syncContext, trusting: trusted, at: now, into: &due)
     } else {
       sync.take(bytes, for: query, from: peer, at: now, into: &due)
       perform(&due, at: now, into: &effects)
@@ -74,20 +76,13 @@ extension Replica {
 
   private var syncContext: SyncContext {
     let height: Height = syncsFromLaterPeers ? max(networkHeight, laterPeers.claimedHeight) : networkHeight
-    return SyncContext(finalHeight: finalHeight, networkHeight: height, givers: givers)
+    return SyncContext(
+      finalHeight: finalHeight, networkHeight: height, givers: givers, lacksState: confirmation.lacksState)
   }
 
   /// RECONF-6: anybody can claim to be a later validator, so such peers have no say while others can supply a state.
   private var syncsFromLaterPeers: Bool {
     laterPeers.hasSources && validatorHeight <= finalHeight + Feed.near && observerService.overlay.givers.isEmpty
-  }
-
-  /// REKEY-3: what this node's last final block says of the group key and the committee.
-  private var ownPin: KeyPin? {
-    guard let key = groupKey ?? settings.groupKey else { return nil }
-    return KeyPin(
-      chain: chain, groupKey: key, retiredKeys: system.finalKeys.successions.map(\.succession.oldKey),
-      committee: KeyCommittee(committee.keys), height: finalHeight, time: finalBlock.header.timestamp)
   }
 
   /// Who is asked for a state: the validators, or where none is connected the neighbours from whom blocks are taken.
@@ -102,6 +97,6 @@ extension StateSynchronizer {
   init(chain: Digest, committee: Committee, scheme: SignatureScheme, settings: ReplicaSettings) {
     self.init(
       chain: chain, committee: committee, scheme: scheme, catchUpBy: settings.catchUpBy,
-      configuredKey: settings.groupKey, observersMax: settings.observersMax)
+      observersMax: settings.observersMax)
   }
 }

@@ -8,7 +8,7 @@
 //  3. answer `verify`, `commit` and `loadBlocks` with their inputs, in any order, each exactly once;
 //  4. deliver messages only from authenticated peers: validators by their index, observers by numbers from the committee's
 //     size on, one for each session; and step again at the latest when `wake` asks for it;
-//  5. stop on `halt`;
+//  5. stop on `halt`, and start the node again on `confirmed`;
 //  6. if it allows intermissions, end each soon and call `settle`.
 // A run is its list of inputs: the same list gives the same effects.
 
@@ -29,6 +29,8 @@ public struct Replica {
   /// Who orders the next block. Another one takes over at the end of an epoch (RECONF-1).
   public internal(set) var committee: Committee
   var role: Role
+  /// Whether this node may take its ledger for the true chain.
+  public internal(set) var confirmation: LedgerConfirmation
 
   // A transaction's way from a client to the ledger.
   var mempool: Mempool = Mempool()
@@ -89,6 +91,7 @@ public struct Replica {
     self.identity = identity
     self.committee = committee
     role = first.role
+    confirmation = recovery.confirmation
 
     let base: Block = Block.base(chain: chain, root: tree.root, epoch: committee.epoch, recovery: recovery)
     let head: RecoveredHead? = recovery.head.map { head in
@@ -186,11 +189,14 @@ public struct Replica {
 
   private mutating func route(_ input: Input, at now: Moment, into effects: inout [Effect]) {
     watchClock(now, into: &effects)
+    guard confirmation.isConfirmed || admitWhileUnconfirmed(input, at: now, into: &effects) else { return }
     switch input {
     case .start:
       certifier.noteStart(at: now.wall)
-      journal.finishHandOver(
-        to: committee.epoch, isAmnesiac: consensus.isAmnesiac || role.mayHaveForgottenVotes, into: &effects)
+      if confirmation.isConfirmed {
+        journal.finishHandOver(
+          to: committee.epoch, isAmnesiac: consensus.isAmnesiac || role.mayHaveForgottenVotes, into: &effects)
+      }
       expectValidators(at: now.monotonic, into: &effects)
       start(at: now)
       restoreCertificates(into: &effects)
@@ -270,8 +276,8 @@ public struct Replica {
     passOn(at: now.monotonic, into: &effects)
     commitProven(at: now, into: &effects)
     observerService.announce(
-      committed: committed, highestCertified: certifier.highestCertified, newest: certifier.newest, at: now.monotonic,
-      into: &effects)
+      committed: servedHeight, highestCertified: confirmation.isConfirmed ? certifier.highestCertified : 0,
+      newest: certifier.newest, at: now.monotonic, into: &effects)
     effects.append(.wake(at: nextWake(after: now.monotonic)))
   }
 

@@ -37,9 +37,6 @@ public struct ReplicaSettings: Sendable {
   public var gatewayAllowance: GatewayAllowance = GatewayAllowance(transactionsPerSecond: 5_000)
   /// CKPT-3: how this node comes to the present when it is behind.
   public var catchUpBy = CatchUpBy.blocks
-  /// CKPT-1: a group key confirmed out of band, for a node whose own state names none or one that has been replaced
-  /// since.
-  public var groupKey: PublicKey?
   public var overlay = OverlaySettings()
   /// H4: measures round trips to the other validators, and tells the chain once an epoch whom it found late.
   public var reportsLate = true

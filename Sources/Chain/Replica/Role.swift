@@ -8,7 +8,7 @@ import Primitives
 ///
 /// | From | Condition | To |
 /// | --- | --- | --- |
-/// | startup, `replaying` | the journal belongs to a later committee | `replaying` |
+/// | startup, `replaying` | the node is unconfirmed, or the journal belongs to a later committee | `replaying` |
 /// | any | otherwise, the committee has this node's key | `validator` |
 /// | any | otherwise | `observer` |
 ///
@@ -22,7 +22,7 @@ enum Role {
   /// Follows final blocks and promises nothing.
   case observer(mayHaveForgottenVotes: Bool)
   /// Acts as an observer until the ledger reaches the committee of `journal`. In earlier committees this node may have cast
-  /// votes of which it has no record.
+  /// votes of which it has no record. An unconfirmed node keeps this role, and so never writes to its journal (JOIN-4).
   indirect case replaying(journal: Recovery, mayHaveForgottenVotes: Bool)
 
   /// A role with what consensus and lanes need to start in it.
@@ -59,6 +59,21 @@ enum Role {
 
   /// The role at startup. `committee` is the one that the ledger's last state names.
   static func first(in committee: Committee, key: PublicKey, recovery: Recovery) -> Assignment {
+    guard recovery.confirmation.isConfirmed else {
+      return Assignment(
+        role: .replaying(journal: recovery, mayHaveForgottenVotes: true), remembered: JournalEntries(),
+        isAmnesiac: false)
+    }
+    return confirmed(in: committee, key: key, recovery: recovery)
+  }
+
+  /// JOIN-2: whether this key has a seat in the ledger's committee, and its journal remembers all that it has said there.
+  static func isSeatIntact(in committee: Committee, key: PublicKey, recovery: Recovery) -> Bool {
+    let found = confirmed(in: committee, key: key, recovery: recovery)
+    return found.role.isValidator && !found.isAmnesiac && !found.remembered.saysAmnesiac
+  }
+
+  private static func confirmed(in committee: Committee, key: PublicKey, recovery: Recovery) -> Assignment {
     let epoch: Epoch = committee.epoch
     let records: JournalEntries = JournalEntries(recovery.journal, of: epoch)
     let mayForget: Bool = recovery.amnesiac || recovery.wasAmnesiac(before: epoch)
@@ -80,7 +95,7 @@ enum Role {
     var mayForget: Bool = isValidator ? validatorMayForget : mayHaveForgottenVotes
     var remembered: JournalEntries = JournalEntries()
     if case .replaying(let found, _) = self {
-      if found.lastEpoch > committee.epoch {
+      if found.lastEpoch > committee.epoch || !found.confirmation.isConfirmed {
         return Assignment(role: self, remembered: remembered, isAmnesiac: mayForget)
       }
       if found.lastEpoch == committee.epoch { remembered = JournalEntries(found.journal, of: committee.epoch) }

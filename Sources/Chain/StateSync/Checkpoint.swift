@@ -1,7 +1,7 @@
 // The certified state after one block, in chunks: what a node begins with that does not execute every block before it.
 //
 // CKPT-1  A checkpoint is a block, the votes or the group's signature on the state after it, the history before it, and
-//         the manifest of the state. All of it is proven by a committee or a group key that the node knows.
+//         the manifest of the state. Validators that the node trusts must be among the voters.
 // CKPT-2  Nodes make one at a height that is the same for all, so that many can serve its chunks; the two newest are
 //         kept.
 
@@ -39,8 +39,7 @@ public struct Checkpoint: Sendable, WireCodable {
   public var height: Height { proposal.header.height }
 
   /// CKPT-1: what keeps it from being a certified state of the chain, as a sentence; nil where it is. Where only the
-  /// group key proves it, the votes are to be held against the committee in the state (`committeeChunk`). Whether `committee` is still to be
-  /// believed without the group key is for the caller to decide.
+  /// group key proves it, the votes are to be held against the committee in the state (`committeeChunk`).
   public func fault(committee: Committee, groupKey: PublicKey?, scheme: SignatureScheme) -> String? {
     let (header, root) = (proposal.header, manifest.root)
     let block = header.hash(chain: committee.chain)
@@ -78,8 +77,8 @@ public struct Checkpoint: Sendable, WireCodable {
     return UInt32(truncatingIfNeeded: manifest.chunk(of: path))
   }
 
-  /// Whether the votes are those of the committee that the records of `committeeChunk` name.
-  func isVoted(by chunk: [UInt8], chain: Digest, scheme: SignatureScheme) -> Bool {
+  /// The keys of the committee that the records of `committeeChunk` name; nil unless the votes are that committee's.
+  func voters(in chunk: [UInt8], chain: Digest, scheme: SignatureScheme) -> [PublicKey]? {
     let (committees, place) = (GovernanceTable.committees, CommitteeKey(votes.epoch).wireBytes)
     var found: [UInt8]?
     try? RecordCoding.scan(chunk) { table, key, value in
@@ -88,8 +87,8 @@ public struct Checkpoint: Sendable, WireCodable {
     }
     guard let keys = found.flatMap({ try? WireReader.decode(CommitteeRecord.self, from: $0) })?.keys,
       (1...ConsensusLimits.validators).contains(keys.count)
-    else { return false }
-    return votes.verify(committee: Committee(chain: chain, epoch: votes.epoch, keys: keys), scheme: scheme)
+    else { return nil }
+    return votes.verify(committee: Committee(chain: chain, epoch: votes.epoch, keys: keys), scheme: scheme) ? keys : nil
   }
 
   public func encode(to writer: inout WireWriter) {

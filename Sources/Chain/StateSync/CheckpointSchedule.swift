@@ -61,6 +61,6 @@ public struct CheckpointSchedule {
     (made, isWanted, renewal) = ((height, now), false, CheckpointRenewal())
   }
 
-  /// Another committee takes over. Only the age of the last checkpoint still matters.
-  public mutating func changeCommittee() { (isWanted, renewal, making) = (false, CheckpointRenewal(), nil) }
+  /// Another committee takes over. Its invitations may not vouch for an earlier checkpoint, so the next request makes a new one.
+  public mutating func changeCommittee() { self = CheckpointSchedule() }
 }

@@ -1,5 +1,7 @@
 // Fetching the chunks of one checkpoint from everybody who has them, at once and in any order.
 
+import Consensus
+import Execution
 import Ledger
 public import Primitives
 import Sodium
@@ -60,8 +62,8 @@ struct StateFetch {
   let name: Digest
   /// Chunks of the checkpoint.
   let total: Int
-  /// Whether the votes are known to be those of the committee in the state.
-  private var isVoted: Bool
+  /// CKPT-1: what must vouch for the voters, once the chunk that names them has come. Nil if they are its own committee.
+  private let trusted: TrustPoint?
   /// The last one is asked for first.
   private var missing: [UInt32]
   private var open: [Question] = []
@@ -78,7 +80,7 @@ struct StateFetch {
 
   /// `peers`: the numbers that they have are below it. `has`: what an earlier start of the node has fetched.
   init(
-    _ checkpoint: Checkpoint, from source: ValidatorIndex?, isShared: Bool, isVoted: Bool, peers: Int,
+    _ checkpoint: Checkpoint, from source: ValidatorIndex?, isShared: Bool, trusting trusted: TrustPoint, peers: Int,
     has: (UInt32) -> Bool = { _ in false }
   ) {
     self.checkpoint = checkpoint
@@ -90,8 +92,7 @@ struct StateFetch {
     total = chunks.count
     missing = chunks.map { UInt32(truncatingIfNeeded: $0) }
       .filter { $0 != first && !has($0) }
-    // It was kept only if the votes were those of its committee.
-    self.isVoted = isVoted || has(first)
+    self.trusted = checkpoint.votes.epoch == trusted.epoch ? nil : trusted
     if !has(first) { missing.append(first) }
     kept = total - missing.count
     restsUntil = Array(repeating: .min, count: peers)
@@ -151,11 +152,13 @@ struct StateFetch {
     case lie
     /// The checkpoint itself is wrong.
     case forgery
+    /// Too few of its voters are trusted here. It may be true all the same.
+    case unvouched
   }
 
   /// CKPT-4: holds an answer against the manifest.
   mutating func take(
-    _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, chain: Digest, scheme: SignatureScheme,
+    _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, scheme: SignatureScheme,
     at now: Instant
   ) -> Outcome {
     guard query.manifest == name, let place = open.firstIndex(where: { $0.chunk == query.chunk && $0.peer == peer })
@@ -171,14 +174,21 @@ struct StateFetch {
       rest(peer, until: .max)
       return .lie
     }
-    if !isVoted, query.chunk == checkpoint.committeeChunk {
-      guard checkpoint.isVoted(by: bytes, chain: chain, scheme: scheme) else { return .forgery }
-      isVoted = true
+    if query.chunk == checkpoint.committeeChunk, let objection = objection(toVotersIn: bytes, scheme: scheme) {
+      return objection
     }
     movedAt = now
     time = time.saturatingAdding(Self.timeOfByte * Int64(clamping: bytes.count))
     writing += 1
     return .chunk
+  }
+
+  /// CKPT-1: why the committee that `chunk` names does not prove the checkpoint; nil if it does.
+  func objection(toVotersIn chunk: [UInt8], scheme: SignatureScheme) -> Outcome? {
+    guard let trusted else { return nil }
+    guard let voters = checkpoint.voters(in: chunk, chain: trusted.chain, scheme: scheme) else { return .forgery }
+    let isVouched = trusted.hasTrustedSigners(checkpoint.votes, voters: voters)
+    return isVouched || Mutant.has(.groupKeyVouchesAlone) ? nil : .unvouched
   }
 
   /// A chunk is on the disk.

@@ -19,8 +19,6 @@ public struct StateProgress: Sendable, Hashable {
   /// Chunks.
   public var kept = 0
   public var total = 0
-  /// Those who vote by now are not the validators that this node knows, and it was not told the present group key.
-  public var needsGroupKey = false
-  /// The node was told the group key, and is offered only states that the group has not signed.
-  public var needsSignature: Bool = false
+  /// CKPT-1: nothing that this node trusts vouches for the states that it is offered.
+  public var needsInvitation: Bool = false
 }

@@ -3,6 +3,7 @@
 // counts.
 
 public import Consensus
+public import Execution
 public import Ledger
 public import Primitives
 public import Sodium
@@ -32,10 +33,8 @@ public struct StateSynchronizer {
     var askedForSuccessions: Set<ValidatorIndex> = []
     /// The name of the manifest that each one has offered.
     var offered: [ValidatorIndex: Digest] = [:]
-    /// Who has offered one of a committee that this node cannot hold it against.
+    /// Who has offered one for which nothing that this node trusts vouches.
     var ofOthers: Set<ValidatorIndex> = []
-    /// Who has last offered one without the group's signature, where only that counts.
-    var unsigned: Set<ValidatorIndex> = []
     var best: Offer?
   }
 
@@ -45,14 +44,13 @@ public struct StateSynchronizer {
     var peer: ValidatorIndex
     /// More than f offer the same, so an honest one does.
     var isShared: Bool
+    var trusted: TrustPoint
   }
 
   private let chain: Digest
   private let committee: Committee
   private let scheme: SignatureScheme
   private let catchUpBy: CatchUpBy
-  /// A group key that the operator has confirmed.
-  private let configuredKey: PublicKey?
   /// Every peer's number is below this.
   private let peerNumbers: Int
 
@@ -64,6 +62,8 @@ public struct StateSynchronizer {
   private var searchedAt: Instant?
   /// Whose checkpoints were false or led nowhere.
   private var distrusted: Set<ValidatorIndex> = []
+  /// The name of the last manifest of each peer whose voters turned out to be strangers.
+  private var unvouched: [ValidatorIndex: Digest] = [:]
   private var fetch: StateFetch?
   private var trust: SyncTrust = SyncTrust()
   /// How often the time for a state was too short though nobody alone is to blame: it is doubled each time.
@@ -72,14 +72,12 @@ public struct StateSynchronizer {
   private var isOver: Bool = false
 
   public init(
-    chain: Digest, committee: Committee, scheme: SignatureScheme, catchUpBy: CatchUpBy, configuredKey: PublicKey?,
-    observersMax: Int
+    chain: Digest, committee: Committee, scheme: SignatureScheme, catchUpBy: CatchUpBy, observersMax: Int
   ) {
     self.chain = chain
     self.committee = committee
     self.scheme = scheme
     self.catchUpBy = catchUpBy
-    self.configuredKey = configuredKey
     peerNumbers = committee.n + max(0, observersMax)
   }
 
@@ -90,9 +88,7 @@ public struct StateSynchronizer {
   public func progress(givers: @autoclosure () -> [ValidatorIndex]) -> StateProgress? {
     if let fetch { return StateProgress(height: fetch.checkpoint.height, kept: fetch.kept, total: fetch.total) }
     guard let search else { return nil }
-    let liars: Int = liarsMax(among: givers())
-    return StateProgress(
-      needsGroupKey: search.ofOthers.count > liars, needsSignature: search.best == nil && search.unsigned.count > liars)
+    return StateProgress(needsInvitation: search.ofOthers.count > liarsMax(among: givers()))
   }
 
   /// A peer answered that it no longer has the next block.
@@ -108,45 +104,45 @@ public struct StateSynchronizer {
     search?.asked.remove(neighbour)
     search?.offered[neighbour] = nil
     search?.ofOthers.remove(neighbour)
-    search?.unsigned.remove(neighbour)
+    unvouched[neighbour] = nil
     fetch?.forget(neighbour)
   }
 
   /// CKPT-5: goes on with what an earlier start of this node had fetched.
-  public mutating func resume(_ checkpoint: Checkpoint, in archive: any StateArchive, committed: Height, pin: KeyPin?) {
-    guard catchUpBy != .blocks, checkpoint.height > committed else { return }
-    let trustedKey: PublicKey? = trustedSigner(of: checkpoint, pin: pin)
-    // The key may have been configured since this was accepted by its votes. If they still count, a peer offers it again.
-    guard trustedKey != nil || configuredKey == nil,
-      checkpoint.fault(committee: committee, groupKey: trustedKey, scheme: scheme) == nil
+  public mutating func resume(
+    _ checkpoint: Checkpoint, in archive: any StateArchive, committed: Height, trusting trusted: TrustPoint
+  ) {
+    // The node may trust something else than when it began, so everything is checked again.
+    guard catchUpBy != .blocks, checkpoint.height > committed, !Self.isSuperseded(checkpoint, by: trusted),
+      checkpoint.fault(committee: trusted.committee, groupKey: signer(of: checkpoint, trusted), scheme: scheme) == nil
     else { return }
-    fetch = StateFetch(
-      checkpoint, from: nil, isShared: true, isVoted: checkpoint.votes.epoch == committee.epoch, peers: peerNumbers,
-      has: archive.has)
+    let resumed = StateFetch(
+      checkpoint, from: nil, isShared: true, trusting: trusted, peers: peerNumbers, has: archive.has)
+    if archive.has(checkpoint.committeeChunk) {
+      guard let chunk = try? archive.read(checkpoint.committeeChunk),
+        resumed.objection(toVotersIn: chunk, scheme: scheme) == nil
+      else { return }
+    }
+    fetch = resumed
   }
 
   // MARK: - Trust
 
-  /// REKEY-3: once for each question about a checkpoint. `pin` comes from the node's last final block.
+  /// REKEY-3: once for each question about a checkpoint. `pin` is that of the node's trust point.
   public mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, pin: KeyPin?, now: Timestamp) {
     guard search?.askedForSuccessions.remove(peer) != nil, let pin else { return }
     trust.follow(successions, from: pin, now: now, scheme: scheme)
   }
 
   /// CKPT-1: the trusted group key, if it signed the checkpoint.
-  private func trustedSigner(of checkpoint: Checkpoint, pin: KeyPin?) -> PublicKey? {
-    guard let pin else { return nil }
-    let key: PublicKey = trust.key(own: pin, configured: configuredKey)
+  private func signer(of checkpoint: Checkpoint, _ trusted: TrustPoint) -> PublicKey? {
+    guard let key = trusted.pin.map(trust.key) else { return nil }
     return checkpoint.isSigned(by: key, chain: chain) ? key : nil
   }
 
-  /// CKPT-1: whether the votes of the known committee prove a checkpoint by themselves. That committee may have been replaced, and
-  /// keeps its identity keys. So beside a configured key it counts only while it could also sign a succession to that key (REKEY-3).
-  /// A validator that a stalled chain needs depends on this, since the last block of such a chain is seldom signed (SYNC-2).
-  private func votesSuffice(pin: KeyPin?, wall: Timestamp) -> Bool {
-    guard let configuredKey else { return true }
-    guard let pin, pin.groupKey == configuredKey || pin.retiredKeys.contains(configuredKey) else { return false }
-    return wall <= pin.time.saturatingAdding(KeyPin.lifetime)
+  /// CKPT-1: whether its committee had left before the trusted block, and so cannot have made a later one.
+  private static func isSuperseded(_ checkpoint: Checkpoint, by trusted: TrustPoint) -> Bool {
+    checkpoint.height > trusted.height && checkpoint.votes.epoch < trusted.epoch && !Mutant.has(.groupKeyVouchesAlone)
   }
 
   /// So many of them may lie. Where so few are there that all might, one has to be believed.
@@ -188,6 +184,7 @@ public struct StateSynchronizer {
 
   /// CKPT-3
   private mutating func isStateWanted(_ node: SyncContext, at now: Instant) -> Bool {
+    guard !node.lacksState else { return true }
     let missing = node.networkHeight.subtracting(node.finalHeight) ?? 0
     if missing <= Self.goneMin { lacking = [] }
     let areBlocksGone: Bool = areBlocksGone(at: node.givers)
@@ -231,7 +228,7 @@ public struct StateSynchronizer {
   /// CKPT-3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is
   /// not looked at.
   public mutating func consider(
-    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant, wall: Timestamp,
+    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, trusting trusted: TrustPoint, at now: Instant,
     into effects: inout [SyncEffect]
   ) {
     guard search?.asked.remove(peer) != nil, let bytes else { return }
@@ -244,21 +241,21 @@ public struct StateSynchronizer {
       best.isShared == isShared ? checkpoint.height > best.checkpoint.height : isShared
     }
     if isBetter ?? true, checkpoint.height > node.finalHeight, checkpoint.height + Checkpoint.age > node.networkHeight {
-      let trustedKey = trustedSigner(of: checkpoint, pin: pin)
-      search?.unsigned.remove(peer)
-      if trustedKey == nil, checkpoint.voters(knowing: committee) == nil || !votesSuffice(pin: pin, wall: wall) {
-        // No fault of the peer: the group may not have signed it yet, or with a key that this node does not know.
-        if pin == nil || checkpoint.group != nil { search?.ofOthers.insert(peer) }
-        if configuredKey != nil, checkpoint.group == nil { search?.unsigned.insert(peer) }
+      let (trustedKey, known) = (signer(of: checkpoint, trusted), trusted.committee)
+      guard trustedKey != nil || checkpoint.voters(knowing: known) != nil, unvouched[peer] != name,
+        !Self.isSuperseded(checkpoint, by: trusted)
+      else {
+        // No fault of the peer: the group may not have signed it yet, or this node may have been away for too long.
+        if trusted.groupKeys.isEmpty || checkpoint.group != nil { search?.ofOthers.insert(peer) }
         return
       }
       search?.ofOthers.remove(peer)
-      if let fault = checkpoint.fault(committee: committee, groupKey: trustedKey, scheme: scheme) {
+      if let fault = checkpoint.fault(committee: known, groupKey: trustedKey, scheme: scheme) {
         return accuse(peer, of: fault, into: &effects)
       }
       // What this node cannot check it does not keep for others.
       if trustedKey == nil { checkpoint.group = nil }
-      search?.best = Offer(checkpoint: checkpoint, peer: peer, isShared: isShared)
+      search?.best = Offer(checkpoint: checkpoint, peer: peer, isShared: isShared, trusted: trusted)
     }
     search?.offered[peer] = name
     beginWithBest(node, at: now, into: &effects)
@@ -290,7 +287,7 @@ public struct StateSynchronizer {
     }
     self.search = nil
     let fetch = StateFetch(
-      checkpoint, from: offer.peer, isShared: offer.isShared, isVoted: checkpoint.votes.epoch == committee.epoch,
+      checkpoint, from: offer.peer, isShared: offer.isShared, trusting: offer.trusted,
       peers: peerNumbers)
     effects.append(.keep(StateQuery(manifest: fetch.name, chunk: Checkpoint.place), checkpoint.wireBytes))
     self.fetch = fetch
@@ -316,10 +313,13 @@ public struct StateSynchronizer {
     _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, at now: Instant,
     into effects: inout [SyncEffect]
   ) {
-    switch fetch?.take(bytes, for: query, from: peer, chain: chain, scheme: scheme, at: now) {
+    switch fetch?.take(bytes, for: query, from: peer, scheme: scheme, at: now) {
     case nil, .nothing: break
     case .chunk: effects.append(.keep(query, bytes ?? []))
     case .lie: effects.append(.refuse(peer, "sent a chunk that does not match its manifest"))
+    case .unvouched:
+      if let fetch, let source = fetch.source { unvouched[source] = fetch.name }
+      fetch = nil
     case .forgery:
       let source: ValidatorIndex? = fetch?.source
       fetch = nil

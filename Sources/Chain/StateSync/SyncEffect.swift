@@ -9,11 +9,14 @@ public struct SyncContext: Sendable {
   let networkHeight: Height
   /// The peers that can be asked for a state.
   let givers: [ValidatorIndex]
+  /// The node has no state on which it could execute blocks.
+  let lacksState: Bool
 
-  public init(finalHeight: Height, networkHeight: Height, givers: [ValidatorIndex]) {
+  public init(finalHeight: Height, networkHeight: Height, givers: [ValidatorIndex], lacksState: Bool = false) {
     self.finalHeight = finalHeight
     self.networkHeight = networkHeight
     self.givers = givers
+    self.lacksState = lacksState
   }
 }
 

@@ -10,6 +10,8 @@ public struct ChosenPeers: Sendable {
   private var addresses: [PublicKey: (host: String, port: Int)]
   /// The validators that an observer dials.
   private var fed: Set<PublicKey>
+  /// JOIN-4: this observer has no session with any other validator, even if it names none of the present ones.
+  private(set) var isExclusive: Bool = false
 
   public init(addresses: [PublicKey: (host: String, port: Int)], fed: Set<PublicKey>) {
     self.addresses = addresses
@@ -22,12 +24,22 @@ public struct ChosenPeers: Sendable {
 
   /// Whether an observer dials this validator. If it names none of the present ones, it dials them all.
   public func feeds(from member: Validator, among members: [Validator]) -> Bool {
-    fed.contains(member.key) || !members.contains { fed.contains($0.key) }
+    fed.contains(member.key) || (!isExclusive && !members.contains { fed.contains($0.key) })
+  }
+
+  public func names(_ validator: Validator) -> Bool { fed.contains(validator.key) }
+
+  /// From now on only these validators count, whatever committee the node believes in. An address that was given for one stays.
+  public mutating func keep(to validators: [Validator]) {
+    for validator in validators { addresses[validator.key] = address(of: validator) }
+    (fed, isExclusive) = (Set(validators.map(\.key)), true)
   }
 
   /// Passes each entry whose key has left to the member that has the same name and address as that key had in `earlier`, or else
   /// to the member at the entry's own address.
   public mutating func follow(from earlier: [Validator], to members: [Validator]) {
+    // A retired validator may have had the same address as one of these.
+    guard !isExclusive else { return }
     let left = addresses.keys.filter { key in !members.contains { $0.key == key } }.sorted()
     for member in members where addresses[member.key] == nil {
       let namesake = earlier.first { $0.name == member.name && $0.host == member.host && $0.port == member.port }

@@ -497,7 +497,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private func isDialled(_ peer: Int) -> Bool {
     guard members.indices.contains(peer) else { return false }
     if let index { return peer > index || (peer < index && isOverdue) }
-    return expected.contains(ownKey) || chosen.feeds(from: members[peer], among: members)
+    return (expected.contains(ownKey) && !chosen.isExclusive) || chosen.feeds(from: members[peer], among: members)
   }
 
   /// Without a session to a peer before this one in the order, it has had this long to dial.
@@ -674,6 +674,9 @@ public final class PeerNetwork: @unchecked Sendable {
     session.newestVersion = said.newest
     if let life = said.life { session.other = life }
     guard let peer = place(of: session), peer != index else { return session.fail("no free observer slot") }
+    if chosen.isExclusive, peer < validatorCount, !isDialled(peer) {
+      return session.fail("not a validator of this node's invitation")
+    }
     let old = sessions[peer]
     if let old, peer < validatorCount, keepsPlace(old, against: session) { return }
     if let old, peer >= validatorCount || old.isLive, isCrossed(old, by: session) {

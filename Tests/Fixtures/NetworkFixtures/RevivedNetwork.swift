@@ -37,7 +37,39 @@ final class RevivedNetwork {
     Comment(rawValue: processes.keys.sorted().map { "\($0): \(frozen.text($0 + "/log").suffix(1500))" }.joined())
   }
 
+  /// After three years only a validator with its journal trusts its ledger. Any other node is invited, as its operator would do it,
+  /// or is started at the time of the recording if it is alone.
   func start(_ nodes: [String]) throws {
+    try launch(nodes, clockAhead: clockAhead)
+    let uninvited = nodes.filter { node in
+      api(node).status["warnings"].list.contains { $0.text.hasPrefix("unconfirmed, and needs an invitation") }
+    }
+    guard !uninvited.isEmpty else { return }
+    for node in uninvited { if let process = processes.removeValue(forKey: node) { Self.end([process]) } }
+    guard !processes.isEmpty else { return try launch(uninvited, clockAhead: clockAhead - Self.later) }
+    try invite(uninvited)
+    try launch(uninvited, clockAhead: clockAhead)
+    try #require(Moment.wait { uninvited.allSatisfy { api($0).get("/v1/genesis").status == 200 } }, logs)
+  }
+
+  /// Each gets a genesis file of its own, so that the other nodes do not find the invitation beside theirs.
+  private func invite(_ nodes: [String]) throws {
+    var invitation = ""
+    let isGiven = Moment.wait {
+      let answers = processes.keys.map { api($0).get("/v1/invitation").json }
+      invitation = answers.max { $0["height"].integer < $1["height"].integer }?["invitation"].text ?? ""
+      return !invitation.isEmpty
+    }
+    try #require(isGiven, logs)
+    for node in nodes {
+      try frozen.text("genesis.json").write(
+        toFile: frozen.path(node + "/genesis.json"), atomically: false, encoding: .utf8)
+      try invitation.write(toFile: frozen.path(node + "/invitation"), atomically: false, encoding: .utf8)
+      try frozen.configure(node, ["genesis": "\"genesis.json\""])
+    }
+  }
+
+  private func launch(_ nodes: [String], clockAhead: Int) throws {
     for node in nodes {
       let log: String = frozen.path(node + "/log")
       try #require(FileManager.default.createFile(atPath: log, contents: nil))
@@ -51,9 +83,13 @@ final class RevivedNetwork {
     try #require(Moment.wait { nodes.allSatisfy { api($0).height >= 0 } }, logs)
   }
 
+  private static func end(_ processes: [Process]) {
+    for process in processes where process.isRunning { kill(process.processIdentifier, SIGKILL) }
+    _ = Moment.wait { !processes.contains(where: \.isRunning) }
+  }
+
   func stop() {
-    for process in processes.values where process.isRunning { kill(process.processIdentifier, SIGKILL) }
-    _ = Moment.wait { !processes.values.contains(where: \.isRunning) }
+    Self.end(Array(processes.values))
     processes = [:]
   }
 

@@ -2,6 +2,7 @@
 
 import Clearing
 package import Consensus
+package import Execution
 package import Ledger
 package import Primitives
 package import Replica
@@ -125,6 +126,8 @@ package final class SimulatedHost {
   /// A bit of the journal is flipped before the next start.
   var rotsAtRestart = false
   var commit: LedgerCommit?
+  /// The invitation that its operator has given it.
+  package var invitation: TrustPoint?
   /// The file of secrets.
   package var secrets: SecretBytes?
   let coinSlot: CoinSlot = CoinSlot()

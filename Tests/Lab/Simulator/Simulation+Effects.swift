@@ -20,6 +20,7 @@ extension Simulation {
       sealed.sees(effects, of: host, self)
       guard host.isUp else { return }
     }
+    retiredDisks?.sees(effects, of: host, self)
     var released: [Effect] = []
     swap(&released, &ready)
     host.gate.take(effects, into: &released)
@@ -165,6 +166,7 @@ extension Simulation {
       schedule(.stateLoaded(for: peer, query, bytes), for: host, after: options.disk.syncMin)
     case .keepState(let part, let bytes): stateSync?.keep(part, bytes, at: host, self)
     case .adoptState(let checkpoint): stateSync?.adopt(checkpoint, at: host, self)
+    case .confirmed: crash(host, for: 10 * Duration64.millisecond)
     case .receipt(let ticket, let receipt, let isFast): acknowledged(ticket, receipt, isFast: isFast, host)
     case .refused(let ticket, _):
       note(.submissionRefused)
@@ -187,7 +189,7 @@ extension Simulation {
     case .wake(let at): wake(host, at: at)
     case .report: if host.isHonest { noteFault(effect, at: host) }
     case .halt(let reason):
-      if rollout?.upgradeAfterHalt(host, self) == true { return }
+      if rollout?.upgradeAfterHalt(host, self) == true || retiredDisks?.expectsHalt(of: host, self) == true { return }
       if host.isHonest { violate("honest nodes do not halt", "node \(host.number) stopped: \(reason)") }
     }
   }

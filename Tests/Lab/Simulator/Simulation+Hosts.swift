@@ -42,12 +42,21 @@ extension Simulation {
     if let model = options.tuning?.model(of: host.number) { (settings.tuning, settings.measuresLinks) = (model, true) }
     settings.wrapCoin = { [slot = host.coinSlot, coinMemory] in slot.take($0, memory: coinMemory) }
     stateSync?.prepare(host, &settings, &recovery)
+    do throws(StoreError) {
+      recovery.confirmation = try LedgerConfirmation(
+        of: host.store, clearing: state.clearing, recovery: recovery, key: host.signer.publicKey,
+        sources: LedgerConfirmation.Sources(invitation: host.invitation), now: host.clock.wall(at: now),
+        scheme: options.signatures)
+    } catch {
+      return violate("the ledger opens after a crash", "node \(host.number): \(error)")
+    }
     let replica = Replica(
       chain: chain, signer: host.signer, scheme: options.signatures, settings: settings, clearing: state.clearing,
       system: state.system,
       tree: state.tree, recovery: recovery,
       secrets: ReplicaSecrets(seed: freshSeed(), kept: kept), bootId: mixer.next())
     host.process = Process(replica)
+    retiredDisks?.sees(replica, startingOn: host, self)
     host.wasAmnesiac = replica.consensus.isAmnesiac
     if host.wasAmnesiac { note(.amnesiaBegun) }
     if replica.stateProgress?.kept ?? 0 > 0 { note(.fetchResumed) }

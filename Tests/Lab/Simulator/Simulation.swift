@@ -57,6 +57,8 @@ public final class Simulation {
   package let misfits: Misfits
   var promptProposals: PromptProposals
   var heldProof: HeldProof?
+  /// Set in a run that is a false chain.
+  var retiredDisks: RetiredDisks?
   /// Nil unless `options.costs` is set.
   private(set) var processors: Processors?
   var oracle: Oracle?

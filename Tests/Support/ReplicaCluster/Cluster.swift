@@ -41,6 +41,8 @@ package final class Cluster {
     package var certified: Height = 0
     package var secrets: SecretBytes?
     package var halted: String?
+    /// A node without one trusts its ledger.
+    package var invitation: TrustPoint?
     /// The disk does not finish any commit.
     package var isDiskStuck = false
     package var stuckCommit: Input?
@@ -105,12 +107,10 @@ package final class Cluster {
 
   /// CKPT-3: of nodes that start from now on.
   package var catchUpBy = CatchUpBy.blocks
-  package var trustedGroupKey: PublicKey?
 
   private func settings(of node: Int) -> ReplicaSettings {
     var settings = settings
     settings.catchUpBy = catchUpBy
-    settings.groupKey = trustedGroupKey
     settings.recordsPerChunk = Self.recordsPerChunk
     return settings
   }
@@ -167,12 +167,16 @@ package final class Cluster {
   }
 
   /// A node that follows; returns its place.
-  @discardableResult package func addObserver() -> Int {
+  @discardableResult package func addObserver(invitation: TrustPoint? = nil) -> Int {
     nodes.append(Node())
+    nodes.last?.invitation = invitation
     identities.append(.standIn(Self.key(UInt8(150 + nodes.count))))
     start(nodes.count - 1)
     return nodes.count - 1
   }
+
+  /// What `novation invite` gives on this node now.
+  package func invitation(from node: Int = 0) -> TrustPoint? { nodes[node].replica?.trustPoint(madeAt: moment.wall) }
 
   /// Opens a session between two observers, which the first one dialled.
   package func link(_ caller: Int, to called: Int) {
@@ -273,6 +277,15 @@ package final class Cluster {
       let checkpoint = try? WireReader.decode(Checkpoint.self, from: bytes)
     {
       recovery.fetched = (checkpoint, archive)
+    }
+    if let invitation = node.invitation {
+      do {
+        recovery.confirmation = try LedgerConfirmation(
+          of: node.store, clearing: clearing, recovery: recovery, key: key(index),
+          sources: LedgerConfirmation.Sources(invitation: invitation), now: moment.wall, scheme: .standIn)
+      } catch {
+        return node.halted = "\(error)"
+      }
     }
     node.isUp = true
     node.replica = Replica(
@@ -413,6 +426,9 @@ package final class Cluster {
       node.fetched?.append(bytes, to: part.chunk)
       push(index, .stateKept(part), after: 100_000)
     case .adoptState(let checkpoint): adopt(checkpoint, index, node)
+    case .confirmed:
+      crash(index)
+      start(index)
     case .receipt(let ticket, let receipt, _): node.receipts[ticket] = receipt
     case .refused(let ticket, let refusal): node.refusals[ticket] = refusal
     case .undecided(let ticket): node.undecided.insert(ticket)
@@ -452,6 +468,7 @@ package final class Cluster {
     do {
       guard let archive = node.fetched else { return }
       try checkpoint.load(archive, into: store, chain: genesis.chain, bytesMax: 10_000)
+      if let note = node.replica?.confirmation.note { try store.commit(note.commit) }
     } catch {
       return node.halted = "\(error)"
     }

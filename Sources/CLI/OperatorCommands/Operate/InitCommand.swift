@@ -3,6 +3,7 @@
 import APIModel
 import ArgumentParser
 import CommandKit
+import Execution
 import Feeder
 import Node
 import Platform
@@ -20,21 +21,26 @@ struct InitCommand: ParsableCommand {
     let encrypted: Bool
     @Nullable var joiningLine: String?
     @Nullable var chainId: String?
+    /// Of the invitation.
+    var fingerprint: String?
+    var seat: SeatSettingsReport?
   }
 
   static let configuration = CommandConfiguration(
     commandName: "init", abstract: "Create a node's identity key, configuration and empty ledger.",
     discussion: """
-      Existing files are never replaced. Give the printed public key to whoever builds the genesis. A validator \
+      No key or configuration is ever replaced. Give the printed public key to whoever builds the genesis. A validator \
       also gets oracle.toml, the configuration of its price feeder. With --generate-password, or without a \
       terminal to prompt on, a password is generated and stored next to the key, readable only by its \
       owner. With --service, the files go where the systemd units expect them: the configuration and encrypted \
       key in /etc/novation, and the ledger in /var/lib/novation.
 
-      To join a running network, give its --genesis. Standard output of a validator is then only its joining \
-      line, which `novation validator propose add`, `propose replace`, `nominate` and `rotate-key` accept.
+      To join a running network, give --join the output of `novation invite`, and compare the fingerprints that both \
+      commands print. Standard output of a validator is then only its joining line, which `novation validator propose \
+      add`, `propose replace`, `nominate` and `rotate-key` accept. For a node that exists, --join only renews the \
+      invitation.
 
-        novation init --service --genesis genesis.json --validator frankfurt2 --address 192.0.2.14:7470
+        novation init --service --join invitation --validator frankfurt2 --address 192.0.2.14:7470
       """)
 
   enum Role: String, WordArgument { case validator, observer }
@@ -80,7 +86,19 @@ struct InitCommand: ParsableCommand {
   func run() throws {
     let genesis = try joining.genesis.map { try CheckedGenesis($0, chain: joining.chain) }
     try genesis?.requireRoom(home: home)
-    guard let home = home.map(FilePaths.absolute) else { return try makeService(genesis) }
+    let invitation = try joining.invitation()
+    if let invitation {
+      let existing =
+        home.map { FilePaths.absolute($0) + "/novation.toml" } ?? ServiceLayout(instance: instance).configuration
+      guard !FileAccess.exists(existing) else {
+        return try InvitationRenewal(file: invitation, configurationPath: existing).run(json: json.json)
+      }
+      if role == .validator { try joining.requireAddress(listen: listen) }
+      if FileAccess.exists(genesisPath) {
+        try explained { try invitation.check(chain: try GenesisFile.read(genesisPath).chain) }
+      }
+    }
+    guard let home = home.map(FilePaths.absolute) else { return try makeService(genesis, invitation) }
     let path = home + "/novation.toml"
     guard !FileAccess.exists(path) else {
       throw CommandFailure(.failed, "\(path) already exists", hint: "choose another --home, or edit it")
@@ -100,24 +118,32 @@ struct InitCommand: ParsableCommand {
     try NodeHome.initialize(ledger: home + "/ledger", identity: key.publicKey)
     var configuration = configuration(home, keyPath: store.path(of: name))
     if let made { configuration.identity.passwordFile = made }
+    if let invitation, role == .validator { configuration.seat = invitation.invitation.seat }
     try FileAccess.write(Array(configuration.documentedText().utf8), to: path, mode: 0o600, isNew: true)
     if role == .validator, !FileAccess.exists(home + "/oracle.toml") {
       let text = FeederConfiguration.text(socket: "novation.sock")
       try FileAccess.write(Array(text.utf8), to: home + "/oracle.toml", mode: 0o600, isNew: true)
     }
     try genesis?.install(home: home)
-    let install = genesis == nil ? "`novation genesis install FILE --home \(home)`, then " : ""
+    try explained { try invitation?.install(besideGenesis: genesisPath) }
+    let install = genesis == nil && invitation == nil ? "`novation genesis install FILE --home \(home)`, then " : ""
     report(
       home: home, configuration: path, identity: store.path(of: name), password: made, key.publicKey,
-      chain: genesis?.id, next: install + "`novation start --config \(path)`")
+      genesis, invitation, next: install + "`novation start --config \(path)`")
   }
 
-  private func makeService(_ genesis: CheckedGenesis?) throws {
+  /// Of a new node.
+  private var genesisPath: String {
+    home.map { FilePaths.absolute($0) + "/genesis.json" } ?? ServiceLayout(instance: instance).genesis
+  }
+
+  private func makeService(_ genesis: CheckedGenesis?, _ invitation: InvitationFile?) throws {
     let layout = ServiceLayout(instance: instance)
     var configuration = NodeConfiguration()
     configuration.node.role = role == .validator ? .validator : .observer
     configuration.network.listen = listen
     layout.complete(&configuration)
+    if let invitation, role == .validator { configuration.seat = invitation.invitation.seat }
     let key = SigningKey.generate()
     try explained { try layout.make(key, name: name, configuration: configuration) }
     let feeder = role == .validator ? layout.feeder : nil
@@ -125,10 +151,11 @@ struct InitCommand: ParsableCommand {
       try explained { try ServiceLayout.share(FeederConfiguration.text(socket: layout.socket), at: feeder) }
     }
     try genesis?.install(home: nil)
-    let install = genesis == nil ? "`novation genesis install FILE --service`, then " : ""
+    try explained { try invitation?.install(besideGenesis: genesisPath) }
+    let install = genesis == nil && invitation == nil ? "`novation genesis install FILE --service`, then " : ""
     report(
       home: layout.home, configuration: layout.configuration, identity: layout.identity, password: layout.password,
-      key.publicKey, chain: genesis?.id,
+      key.publicKey, genesis, invitation,
       next: install + "`systemctl enable --now \(layout.unit)" + (feeder == nil ? "`" : " novation-oracle`"))
   }
 
@@ -149,15 +176,18 @@ struct InitCommand: ParsableCommand {
 
   /// `password`: the file of one that was made up.
   private func report(
-    home: String, configuration: String, identity: String, password: String?, _ key: PublicKey, chain: String?,
-    next: String
+    home: String, configuration: String, identity: String, password: String?, _ key: PublicKey,
+    _ genesis: CheckedGenesis?, _ invitation: InvitationFile?, next: String
   ) {
+    let chain = genesis?.id ?? invitation?.genesis.chain.hex
+    let fingerprint = invitation?.invitation.fingerprint
     let label = self.home == nil ? instance : home.split(separator: "/").last.map(String.init)
     let line = role == .validator ? joining.line(of: key, label: label, listen: listen)?.description : nil
     if json.json {
       let document = Report(
         home: home, configuration: configuration, identity: identity, passwordFile: password, publicKey: key.hex,
-        encrypted: !unencrypted, joiningLine: line, chainId: chain)
+        encrypted: !unencrypted, joiningLine: line, chainId: chain, fingerprint: fingerprint,
+        seat: invitation.map { SeatSettingsReport($0.invitation.seat) })
       Terminal.output.line(JSONText.render(document))
       return
     }
@@ -168,6 +198,7 @@ struct InitCommand: ParsableCommand {
     facts.add("password", password.map { "generated in \($0); anyone with both files can use the key" })
     facts.add("public key", key.hex)
     facts.add("chain", chain)
+    facts.add("fingerprint", fingerprint.map { "\($0); compare it with that of the inviting operator" })
     guard chain != nil, let line else {
       facts.add("joining line", line)
       Terminal.output.write(facts.render(style: Terminal.output.style))

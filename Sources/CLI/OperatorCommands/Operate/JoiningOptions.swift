@@ -2,15 +2,19 @@
 
 import ArgumentParser
 import CommandKit
+import Execution
 import Glibc
+import Node
 import Platform
 import Primitives
 
 struct JoiningOptions: ParsableArguments {
-  @Option(help: "Genesis file of the network to join, or - for standard input.", completion: .file())
+  @Option(help: "Invitation from `novation invite`, or - for standard input.", completion: .file())
+  var join: String?
+  @Option(help: "Genesis file of a network founded in the last week, or - for standard input.", completion: .file())
   var genesis: String?
-  @Option(help: "With --genesis: fail unless the chain ID equals this value.", transform: IDArgument.read) var chain:
-    String?
+  @Option(help: "With --join or --genesis: fail unless the chain ID equals this value.", transform: IDArgument.read)
+  var chain: String?
   @Option(
     help: ArgumentHelp(
       "The validator's name in its joining line. (default: that of the home directory, the instance or the host)",
@@ -20,7 +24,8 @@ struct JoiningOptions: ParsableArguments {
   var address: AddressArgument?
 
   func validate(isValidator: Bool, listen: String) throws {
-    if chain != nil, genesis == nil { throw ValidationError("--chain needs --genesis.") }
+    if join != nil, genesis != nil { throw ValidationError("An invitation holds the genesis: omit --genesis.") }
+    if chain != nil, join == nil, genesis == nil { throw ValidationError("--chain needs --join or --genesis.") }
     guard isValidator else {
       if validator == nil, address == nil { return }
       throw ValidationError("--validator and --address do not apply to an observer.")
@@ -33,10 +38,26 @@ struct JoiningOptions: ParsableArguments {
     if let address = address?.value, let fault = HostKind(address.host).fault {
       throw ValidationError("--address is \(address), which \(fault).")
     }
-    if genesis != nil || validator != nil, publicAddress(listen: listen) == nil {
-      throw ValidationError(
-        "Peers cannot dial \(listen), so give the address at which they reach this node as --address.")
+    if genesis != nil || validator != nil { try requireAddress(listen: listen) }
+  }
+
+  /// A new validator needs one for its joining line.
+  func requireAddress(listen: String) throws {
+    guard publicAddress(listen: listen) == nil else { return }
+    throw ValidationError(
+      "Peers cannot dial \(listen), so give the address at which they reach this node as --address.")
+  }
+
+  /// The invitation of --join, if it is whole, valid now, and for the chain of --chain.
+  func invitation() throws -> InvitationFile? {
+    guard let join else { return nil }
+    let file = try explained { try InvitationFile(reading: join) }
+    try explained { try file.check(chain: nil) }
+    let id = file.genesis.chain.hex
+    if let chain, chain.lowercased() != id {
+      throw CommandFailure(.failed, "\(file.name) is an invitation to another chain, \(id), and not to \(chain)")
     }
+    return file
   }
 
   /// Nil where the node's public address is not known.

@@ -33,8 +33,23 @@ public struct LedgerState: Sendable {
     if genesis.resume != nil, try store.head() == nil {
       throw StoreError(
         .missing, "This genesis resumes another chain, but the ledger is empty.",
-        advice: "Load the exported state: novation restore --state FILE.")
+        advice:
+          "Join with an invitation (novation init --join FILE), or load the exported state: novation restore --state FILE."
+      )
     }
+    try self.init(founding: store, genesis: genesis, scheme: scheme, memory: memory, tree: makeTree)
+  }
+
+  /// JOIN-5: a stand-in for the first state of a resumed chain, with which a node can run until it has fetched a real one. It is
+  /// stored nowhere, and no block may be executed on it.
+  public init(standingInFor genesis: Genesis, scheme: SignatureScheme) throws(StoreError) {
+    try self.init(founding: InMemoryStore(), genesis: genesis, scheme: scheme, memory: nil, tree: nil)
+  }
+
+  private init(
+    founding store: any LedgerStore, genesis: Genesis, scheme: SignatureScheme, memory: LedgerMemory?,
+    tree makeTree: ((borrowing ClearingHouse) throws(StoreError) -> StateTree)?
+  ) throws(StoreError) {
     self.genesis = genesis.block
     if let head = try store.head() {
       (clearing, system, tree) = try Self.restore(store, genesis, scheme, memory, root: head.stateRoot, makeTree)

@@ -26,6 +26,8 @@ public struct Recovery: Sendable {
   public var genesis: Proposal?
   /// CKPT-5: a state that the node had begun to fetch when it stopped.
   public var fetched: (Checkpoint, any StateArchive)?
+  /// JOIN-2: the verdict on the ledger.
+  public var confirmation: LedgerConfirmation = LedgerConfirmation()
 
   public init(
     head: FinalBlock?, history: HistoryTree, journal: [JournalRecord], amnesiac: Bool,

@@ -10,6 +10,9 @@ extension PeerMessage {
   /// RECONF-6: what a node reads of a later peer from which it catches up: its height, blocks and states.
   static func isOfSource(_ kind: UInt8) -> Bool { [5, 7, 19, 24, 26, 27].contains(kind) }
 
+  /// JOIN-4: what an unconfirmed node reads: answers, certificates, the overlay, and a claim to be in a later committee.
+  static func isForUnconfirmed(_ kind: UInt8) -> Bool { isOfSource(kind) || [9, 12, 16].contains(kind) }
+
   static let kindsOfBlocks: [UInt8] = [7, 26]
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.

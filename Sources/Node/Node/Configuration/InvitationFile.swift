@@ -38,6 +38,9 @@ public struct InvitationFile: Sendable {
     } catch {
       throw NodeError("the genesis in \(name) cannot be used: \(error)")
     }
+    guard invitation.seat.isAccepted else {
+      throw NodeError("\(name) has settings that are out of range: \(Self.renewal)")
+    }
     guard genesis.chain == invitation.point.chain else {
       throw NodeError("the genesis in \(name) is not that of chain \(invitation.point.chain.hex): \(Self.renewal)")
     }
@@ -94,10 +97,13 @@ public struct InvitationFile: Sendable {
   /// Where the node with this genesis file keeps its invitation.
   public static func path(besideGenesis genesis: String) -> String { FilePaths.directory(of: genesis) + "/invitation" }
 
-  /// Gives it to the node with this genesis file, in the place of an earlier one. The node reads it when it next starts.
+  /// Gives it to the node with this genesis file, in the place of an earlier one. The node reads it when it next starts. A
+  /// node without a genesis gets that too, and last, so that it never starts with the genesis alone.
   public func install(besideGenesis genesis: String) throws {
-    // It holds no secret, and the service's account must be able to read what root writes.
-    try FileAccess.write(Array(text.utf8), to: Self.path(besideGenesis: genesis), mode: 0o644, isNew: false)
+    // Neither holds a secret, and the service's account must be able to read what root writes.
+    try FileAccess.write(Array(text.utf8), to: Self.path(besideGenesis: genesis), mode: 0o644)
+    guard !FileAccess.exists(genesis) else { return }
+    try FileAccess.write(Array((document.render() + "\n").utf8), to: genesis, mode: 0o644, isNew: true)
   }
 
   // MARK: Reading the text

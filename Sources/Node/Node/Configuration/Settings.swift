@@ -157,7 +157,8 @@ extension Setting<NodeConfiguration> {
         "ledger", "group_key",
         .text(\.ledger.groupKey, accepted: "64 hexadecimal digits, or \"\" for none") {
           $0.isEmpty || PublicKey(hex: $0) != nil
-        }, "The network's group key. A new node needs it for state sync once the genesis validators have changed."),
+        }, "Obsolete: join with an invitation instead. If it is set, a ledger without this key needs an invitation."
+      ).commentedByDefault,
     ]
   }
 

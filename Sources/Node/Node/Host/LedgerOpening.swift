@@ -30,18 +30,18 @@ struct LedgerOpening {
   /// its key has voted. That costs a later validator nothing (RECONF-7).
   static func open(
     ledger: String, genesis: Genesis, identity: PublicKey, settings: NodeConfiguration.Ledger,
-    newestVersion: ProtocolVersion, mayVote: Bool, log: Logger, check: (LedgerState) throws -> Void
+    newestVersion: ProtocolVersion, mayVote: Bool, trust: TrustSources, log: Logger, check: (LedgerState) throws -> Void
   ) throws -> LedgerOpening {
     let (store, loaded) = try UnreadableFileWait(log: log).repeating { isLasting in
       do {
-        return try openState(ledger, genesis, settings, newestVersion)
+        return try openState(ledger, genesis, settings, newestVersion, trust)
       } catch let error as StoreError
         where error.isRot && settings.onDamage == .resync && genesis.isFetchable
         && (isLasting || !error.isUnreadable)
       {
         // Only what rotted: an inconsistent ledger is no accident of this disk, and every node might have it.
         try quarantine(ledger, for: error, log: log)
-        return try openState(ledger, genesis, settings, newestVersion)
+        return try openState(ledger, genesis, settings, newestVersion, trust)
       }
     }
     let state = loaded.state
@@ -69,7 +69,11 @@ struct LedgerOpening {
         .otherChain, "The journal in \(ledger) holds this node's votes on another chain.",
         advice: "Restore that chain's genesis file, or create a new home with `novation init`.")
     }
-    let recovery = state.recovery(journal: records, amnesiac: isAmnesia(found.condition))
+    var recovery = state.recovery(journal: records, amnesiac: isAmnesia(found.condition))
+    recovery.confirmation = try LedgerConfirmation(
+      of: store, clearing: state.clearing, recovery: recovery, key: identity, sources: trust.sources(for: state),
+      now: Clock.wall, scheme: .ed25519)
+    if trust.isInvitationPending(recovery.confirmation) { TrustMemory.forget(ledger: ledger) }
     let hope = NodeWarnings.returnToVoting(validators: state.clearing.validators.count)
     if recovery.amnesiac {
       // From now on the journal itself says that votes were forgotten, until agreement says otherwise.
@@ -118,7 +122,8 @@ struct LedgerOpening {
   }
 
   private static func openState(
-    _ ledger: String, _ genesis: Genesis, _ settings: NodeConfiguration.Ledger, _ newestVersion: ProtocolVersion
+    _ ledger: String, _ genesis: Genesis, _ settings: NodeConfiguration.Ledger, _ newestVersion: ProtocolVersion,
+    _ trust: TrustSources
   ) throws -> (LMDBStore, LoadedLedger) {
     let store = try LMDBStore(
       path: NodeHome.databasePath(ledger: ledger), chain: genesis.chain, maximumMapSize: Int(settings.mapSize),
@@ -131,7 +136,7 @@ struct LedgerOpening {
         let upgrade = Upgrade(version: record.version, from: record.since)
         throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
       }
-      let loaded = try LoadedLedger(of: store, genesis: genesis)
+      let loaded = try LoadedLedger(of: store, genesis: genesis, canFetchState: trust.canFetchState)
       guard !loaded.state.clearing.validators.isEmpty else {
         throw StoreError(
           .otherFormat, "The ledger in \(ledger) has no validator records.", advice: "Start the version that wrote it.")

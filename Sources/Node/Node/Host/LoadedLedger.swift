@@ -14,10 +14,14 @@ struct LoadedLedger {
   let state: LedgerState
   let cover: CoverGauge
 
-  /// Creates block 0 in an empty store.
-  init(of store: LMDBStore, genesis: Genesis) throws(StoreError) {
+  /// Creates block 0 in an empty store. That of a resumed chain cannot be derived, so the store stays empty if the node
+  /// `canFetchState`.
+  init(of store: LMDBStore, genesis: Genesis, canFetchState: Bool = false) throws(StoreError) {
     guard try store.head() != nil else {
-      state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519)
+      state =
+        genesis.resume != nil && canFetchState
+        ? try LedgerState(standingInFor: genesis, scheme: .ed25519)
+        : try LedgerState(of: store, genesis: genesis, scheme: .ed25519)
       cover = CoverGauge()
       return
     }

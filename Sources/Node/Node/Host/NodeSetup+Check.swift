@@ -43,6 +43,7 @@ extension NodeSetup {
     let identity = try loadIdentity()
     try checkPaths()
     try checkHomeIsOwn(identity: identity.publicKey)
+    _ = try TrustSources(self)
     let socketGroup = configuration.api.socketGroup
     guard socketGroup.isEmpty || SystemAccounts.group(socketGroup) != nil else {
       throw refusal("api", "socket_group", SystemAccounts.missingGroup(socketGroup))

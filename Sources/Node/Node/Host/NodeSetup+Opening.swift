@@ -38,7 +38,8 @@ extension NodeSetup {
     do {
       opened = try LedgerOpening.open(
         ledger: ledger, genesis: genesis, identity: identity.publicKey, settings: configuration.ledger,
-        newestVersion: newestVersion, mayVote: configuration.node.role == .validator, log: log
+        newestVersion: newestVersion, mayVote: configuration.node.role == .validator, trust: try TrustSources(self),
+        log: log
       ) { state in
         _ = try validatorIndex(of: identity.publicKey, KnownValidators(state, genesis))
       }
@@ -101,7 +102,6 @@ extension NodeSetup {
     let keepsAccounts =
       configuration.api.accountHistory != .off && AccountHistoryFile(ledger: configuration.node.home + "/ledger").exists
     settings.catchUpBy = configuration.ledger.history == .full || keepsAccounts ? .stateIfNeeded : .whicheverIsFaster
-    settings.groupKey = PublicKey(hex: configuration.ledger.groupKey)
     settings.consensus.heartbeat = configuration.consensus.heartbeat
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
@@ -121,7 +121,9 @@ extension NodeSetup {
       chain: genesis.chain, signer: .ed25519(identity), scheme: .ed25519, settings: settings,
       clearing: opened.state.clearing, system: system, tree: opened.state.tree, recovery: opened.recovery,
       secrets: ReplicaSecrets(seed: .random(32), kept: kept), bootId: life.bootId)
-    if configuration.node.role == .validator, replica.index == nil {
+    if let warning = JoiningWarnings.unconfirmed(replica) {
+      log.warning("\(warning)")
+    } else if configuration.node.role == .validator, replica.index == nil {
       log.info(
         "this key is not in the validator set; following the chain as an observer",
         metadata: ["key": "\(identity.publicKey.hex)", "chain": "\(genesis.chain)"])

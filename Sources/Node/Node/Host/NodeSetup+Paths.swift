@@ -11,8 +11,11 @@ import Storage
 extension NodeSetup {
   /// About files that do not keep the node from running, and should be put right all the same.
   public var pathWarnings: [String] {
-    (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
+    let ofTrust = (try? TrustSources(self))?.warnings ?? []
+    let ofFiles =
+      (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
       + (foreignFiles + unreadableOptionalInputs).map(\.text)
+    return ofFiles + ofTrust
   }
 
   /// Under `sudo`: a file that the node's unit needs for its start, and cannot read.

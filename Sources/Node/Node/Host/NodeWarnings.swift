@@ -7,7 +7,6 @@ public import Governance
 import Platform
 public import Primitives
 public import Replica
-import StateSync
 
 public enum NodeWarnings {
   /// On the host's loop, so it does not touch the disk.
@@ -29,10 +28,7 @@ public enum NodeWarnings {
       host.isStarted
         ? nil : "not active yet: waiting for the validators to confirm that no other instance is using this key",
       replica.isBehind ? "catching up with the network" : activationStall == nil ? stall(replica, host) : nil,
-      replica.stateProgress?.needsGroupKey == true
-        ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
-        : nil,
-      unsignedState(replica),
+      JoiningWarnings.unvouchedState(replica),
       judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
       info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
@@ -59,15 +55,6 @@ public enum NodeWarnings {
     guard ChainEnd(replica, host) == nil else { return warning }
     let lost = replica.readiness(at: Clock.monotonic).withoutJournal.count
     return "\(warning): \(returnToVoting(validators: replica.committee.n, withoutJournal: lost))"
-  }
-
-  /// CKPT-1
-  private static func unsignedState(_ replica: Replica) -> String? {
-    guard replica.stateProgress?.needsSignature == true else { return nil }
-    return """
-      waiting for a state that ledger.group_key has signed: if the network is halted or has no group key, restore a \
-      backup of another node, or remove that setting to trust the validators that this node knows
-      """
   }
 
   /// The warnings that take calls to the file system.
@@ -215,7 +202,7 @@ public enum NodeWarnings {
 
   /// RECONF-6
   private static let peersAdvice: String =
-    "if the validators have changed, name a current one in network.peers as \"PUBLICKEY@host:port\""
+    "if the validators have changed, get an invitation (see `novation invite --help`)"
 
   /// An idle network makes a block at each heartbeat, and one whose leaders are down within a few.
   private static let standstillAfter = 10 * Duration64.second

@@ -61,6 +61,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// The committee by whose order peers are numbered here: the replica's, as soon as its effects are performed.
   private(set) var numbering: Epoch
 
+  /// JOIN-4: it never changes, because a node starts again once it is confirmed. Any thread may ask.
+  public let isConfirmed: Bool
+
   private var inbox: [Input] = []
   private var isTurnScheduled = false
   private var turnOpeners: [() -> Void] = []
@@ -116,7 +119,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   var cover: CoverGauge = CoverGauge()
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
-  /// CKPT-5: called once when everything is there for another start of the node.
+  /// CKPT-5, JOIN-3: called once when everything is there for another start of the node.
   public var onRestart: (@Sendable () -> Void)?
   /// Called on the loop with each final block, before the streams hear of it.
   public var onFinalized: (@Sendable (FinalizedBlock) -> Void)?
@@ -142,6 +145,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     self.health = health
     forecaster = Forecaster(validators: replica.committee.n, loop: loop)
     self.replica = replica
+    isConfirmed = replica.confirmation.isConfirmed
     underlyings = KnownUnderlyings(replica.clearing.terms.underlyings)
     numbering = replica.committee.epoch
     committeeVersion = Atomic(replica.committee.protocolRules.version)
@@ -506,6 +510,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       }
     case .keepState(let part, let bytes): keep(part, bytes)
     case .adoptState(let checkpoint): adopt(checkpoint)
+    case .confirmed:
+      log.notice("the invitation has confirmed the ledger; restarting to take part in the network")
+      onRestart?()
     case .receipt(let ticket, let receipt, _): submissions.finalize(ticket, with: receipt, at: now)
     case .refused(let ticket, let refusal):
       reads.remove(ticket)?(.overloaded)
@@ -611,7 +618,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private func adopt(_ checkpoint: Checkpoint) {
     log.notice(
       "state sync downloaded the state; building a ledger from it", metadata: ["height": "\(checkpoint.height)"])
-    states.adopt(checkpoint).whenComplete { [self] result in
+    states.adopt(checkpoint, note: replica.confirmation.note).whenComplete { [self] result in
       guard !isHalted else { return }
       if case .failure(let error) = result {
         guard (error as? StoreError)?.isRot == true else { return halt("\(error)") }

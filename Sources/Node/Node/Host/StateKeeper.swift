@@ -245,7 +245,7 @@ public final class StateKeeper: @unchecked Sendable {
   }
 
   /// CKPT-5: makes the ledger that the next start finds.
-  func adopt(_ checkpoint: Checkpoint) -> EventLoopFuture<Void> {
+  func adopt(_ checkpoint: Checkpoint, note: TrustNote?) -> EventLoopFuture<Void> {
     let (ledger, chain, archive, mapSizeMax) = (ledger, store.chain, fetched, mapSizeMax)
     isAdopting = true
     let adopt: @Sendable () throws -> Void = {
@@ -256,6 +256,7 @@ public final class StateKeeper: @unchecked Sendable {
         let fresh = try LMDBStore(path: path, chain: chain, maximumMapSize: mapSizeMax)
         defer { fresh.close() }
         try Self.fill(fresh, with: try StateLoading(of: checkpoint, in: archive, for: fresh, chain: chain))
+        if let note { try fresh.commit(note.commit) }
       } catch let error as StoreError where error.isRot {
         // Chunks are fetched again rather than found damaged for ever.
         unlink(ledger + "/fetched")

@@ -99,6 +99,10 @@ extension APIServer {
       status.timedUpgrade = TimedUpgradeReport(of: replica.clearing)?.document
       status.healing = survey?.healing
       if !behind, replica.lacksBackstop() { status.backstopWarning = Self.backstopWarning }
+      if let warning = JoiningWarnings.unconfirmed(replica) {
+        let own = [DiskWatch.stall?.warning, warning].compactMap(\.self) + files.warnings + listeners
+        UnconfirmedAPI.withhold(from: &status, warnings: own)
+      }
       return status
     }
   }

@@ -64,9 +64,11 @@ struct APIServer: Sendable {
     let gate: RequestGate = gate(share: 1)
     let mode = UInt32(info.configuration.api.socketMode, radix: 8) ?? 0o660
     let groupName = info.configuration.api.socketGroup
+    // An unconfirmed node leaves every request to the router, which refuses it.
+    let direct = host.isConfirmed ? DirectService(api: self, gate: gate, loop: loop, worker: worker) : nil
     return Application(
       router: Listener(.socket, api: self).router(gate: gate),
-      server: connectionRules(direct: DirectService(api: self, gate: gate, loop: loop, worker: worker)),
+      server: connectionRules(direct: direct),
       configuration: ApplicationConfiguration(
         address: .unixDomainSocket(path: socket.bindPath), serverName: Self.name,
         availableConnectionsDelegate: connectionsMax(share: 1)),
@@ -142,7 +144,7 @@ struct APIServer: Sendable {
     if let stall = DiskWatch.stall { return stall.warning }
     return try await host.readSpeculative { [host] replica in
       if let trouble = host.health.forkWarning ?? host.health.lostFiles.first { return trouble }
-      if replica.isBehind { return "this node is catching up" }
+      if replica.isBehind { return JoiningWarnings.unconfirmed(replica) ?? "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }
       let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)
       guard readiness.isInSync else { return "this node does not know the network's height yet" }

@@ -51,7 +51,9 @@ final class Listener: Sendable {
     let hasAccountPage = api.info.configuration.api.accountPage == .on
     for route in Route.all where route.exists(on: kind, isTestNetwork: isTestNetwork, hasAccountPage: hasAccountPage) {
       let query = QueryCheck(route)
+      let isServed = api.host.isConfirmed || UnconfirmedAPI.paths.contains(route.path)
       router.on(RouterPath(route.path), method: route.method) { [self, handler = route.handler] request, context in
+        guard isServed else { throw UnconfirmedAPI.refusal }
         try query.check(request)
         return try await handler(Route.Call(listener: self, request: request, context: context))
       }

@@ -138,6 +138,7 @@ extension Route {
       try await RecordsRoute(api: $0.api).answer($0.request)
     },
     Route(.post, "/v1/risk/stress") { try await $0.listener.stress.answer($0.request) },
+    Route(.get, "/v1/invitation") { try await InvitationRoute(api: $0.api).answer() },
     Route(.get, "/v1/oracle/feeds") { try await $0.api.feedList() },
     Route(.post, "/v1/oracle/lines") { try await $0.api.feed($0.request) },
     Route(.post, "/v1/duties") { try await DutiesRoute(api: $0.api).answer($0.request) },

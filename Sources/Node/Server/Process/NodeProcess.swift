@@ -113,8 +113,12 @@ public struct NodeProcess: Sendable {
     }
     let (host, loop) = (works.host, works.host.loop)
     let loops = NodeLoops(layout, replica: loop, hasTradingListener: !configuration.trading.listen.isEmpty)
+    var peers = try setup.networkConfiguration(identity: identity, works.known, life: life)
+    if let point = host.replica.confirmation.awaited {
+      peers.join(point, isObserver: configuration.node.role == .observer)
+    }
     let network = PeerNetwork(
-      configuration: try setup.networkConfiguration(identity: identity, works.known, life: life),
+      configuration: peers,
       members: host.replica.members, index: host.replica.index.map(Int.init), loop: loop, socketLoop: loops.peers,
       log: log)
     let halted = HaltSignal()
@@ -131,9 +135,10 @@ public struct NodeProcess: Sendable {
     try await loop.flatSubmit { host.start(network: network) }.get()
     publisher.start()
     SeatReporter(host: host, publisher: publisher, setup: setup)?.start()
+    TrustMemory(host: host, ledger: ledger).start()
     host.scrubber.start(on: host, setup: setup, log: log)
     let rotation = RotationWatch(host: host, setup: setup, key: identity.publicKey, log: log)
-    let rotating = Task { if await rotation.waitForChangeOfKey() { halted.raise(nil) } }
+    let rotating = Task { if host.isConfirmed, await rotation.waitForChangeOfKey() { halted.raise(nil) } }
     log.info(
       "node started",
       metadata: [

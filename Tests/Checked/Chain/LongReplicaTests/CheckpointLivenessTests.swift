@@ -3,6 +3,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Governance
 import Ledger
 import Primitives
@@ -87,8 +88,7 @@ import Wire
 
   @Test func `SYNC-3: a checkpoint that the group did not sign is replaced`() throws {
     let cluster: Cluster = SuccessionTests.network()
-    let groupKey: PublicKey = try #require(cluster.groupKey())
-    cluster.trustedGroupKey = groupKey
+    let invitation = try #require(cluster.invitation())
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
     #expect(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     outrunHistory(cluster)
@@ -102,14 +102,14 @@ import Wire
       default: return message
       }
     }
-    let observer: Int = cluster.addObserver()
+    let observer: Int = cluster.addObserver(invitation: invitation)
     #expect(cluster.run(for: 180 * Self.second) { cluster.nodes[observer].adoptions == 1 })
     let scheduled: Height = try #require(cluster.nodes[0].shelf.heights.first)
     let adopted: Height = try #require(try cluster.nodes[observer].store.firstHeight())
     #expect(scheduled.isMultiple(of: 16) && adopted > scheduled, "cut at \(scheduled), adopted \(adopted)")
   }
 
-  /// A network whose first key signs, and whose checkpoints reach nobody with that signature. Replaced validators can offer no more.
+  /// A network whose first key signs, and whose checkpoints reach nobody with that signature.
   private func networkOfUnsignedOffers() throws -> Cluster {
     let cluster: Cluster = Cluster(seed: 6, epochBlocks: 4_000)
     try #require(cluster.run(for: 30 * Self.second) { cluster.nodes.allSatisfy { $0.certified > 0 } })
@@ -123,26 +123,24 @@ import Wire
     return cluster
   }
 
-  @Test func `CKPT-1: a new node with a configured key takes only a state that the key signed`() throws {
-    let cluster: Cluster = try networkOfUnsignedOffers()
+  /// Retired validators can sign with the group key, and can give their committee any later number.
+  @Test func `CKPT-1: the group key does not vouch for a committee of strangers`() throws {
+    let cluster: Cluster = SuccessionTests.network()
+    let earlier = try #require(cluster.invitation())
+    var foreign = earlier
+    for place in 1..<4 { foreign.validators[place].key = Cluster.key(UInt8(90 + place)) }
+    #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
+    #expect(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     outrunHistory(cluster)
-    let trusting: Int = cluster.addObserver()
-    let groupKey: PublicKey = try #require(cluster.groupKey())
-    cluster.trustedGroupKey = groupKey
-    let careful: Int = cluster.addObserver()
-    #expect(cluster.run(for: 60 * Self.second) { cluster.nodes[trusting].adoptions == 1 })
-    cluster.run(for: 25 * Self.second)
-    #expect(cluster.nodes[careful].adoptions == 0 && cluster.nodes[careful].reports.isEmpty)
-    #expect(cluster.nodes[careful].replica?.stateProgress?.needsSignature == true)
-
-    cluster.forge = { message, _, _ in message }
-    #expect(cluster.run(for: 120 * Self.second) { cluster.nodes[careful].adoptions == 1 })
+    let invited = cluster.nodes[cluster.addObserver(invitation: earlier)]
+    let misled = cluster.nodes[cluster.addObserver(invitation: foreign)]
+    #expect(cluster.run(for: 120 * Self.second) { invited.replica?.confirmation.isConfirmed == true })
+    #expect(cluster.run(for: 120 * Self.second) { misled.replica?.stateProgress?.needsInvitation == true })
+    #expect(invited.adoptions == 1 && misled.adoptions == 0 && misled.reports.isEmpty)
   }
 
-  @Test func `CKPT-1: a configured key does not strand a validator that the network needs back`() throws {
+  @Test func `CKPT-1: a validator that the network needs back takes a state that the group has not signed`() throws {
     let cluster: Cluster = try networkOfUnsignedOffers()
-    let groupKey: PublicKey = try #require(cluster.groupKey())
-    cluster.trustedGroupKey = groupKey
     cluster.run(for: 2 * Self.second)
     cluster.crash(3)
     outrunHistory(cluster)

@@ -199,7 +199,7 @@ import Threshold
     for node in cluster.nodes { node.keptBlocks = 10 }
     let height = cluster.heights[0]
     #expect(cluster.run(for: 60 * Self.second) { cluster.heights[0] > height + 30 })
-    (cluster.catchUpBy, cluster.trustedGroupKey) = (.stateIfNeeded, cluster.groupKey())
+    cluster.catchUpBy = .stateIfNeeded
     let observer = cluster.addObserver()
     #expect(cluster.run(for: 60 * Self.second) { available(in: cluster).contains(observer) })
     let given = coins.take()

@@ -228,7 +228,7 @@ import Wire
   }
 
   /// Both the key and the committee have changed, and the blocks in between are pruned.
-  @Test func `REKEY-3 state sync follows a succession from its own state or takes a confirmed key`() throws {
+  @Test func `REKEY-3 state sync follows a succession from its own state or takes the key of an invitation`() throws {
     let cluster: Cluster = try network(ParameterValue(.rekeySeconds, 1))
     let (joiner, returner): (Int, Int) = (cluster.addObserver(), cluster.addObserver())
     try #require(cluster.run(for: 30 * Self.second) { cluster.nodes[returner].certified > 0 })
@@ -240,10 +240,10 @@ import Wire
     try #require(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     cluster.catchUpBy = .stateIfNeeded
     cluster.start(returner)
-    cluster.trustedGroupKey = succession.oldKey
     let outdated: Int = cluster.addObserver()
-    cluster.trustedGroupKey = succession.newKey
-    let confirmed: Int = cluster.addObserver()
+    let invitation = try #require(cluster.invitation(from: 2))
+    #expect(invitation.groupKeys == [succession.oldKey, succession.newKey])
+    let confirmed: Int = cluster.addObserver(invitation: invitation)
     let goal: Height = cluster.heights[2]
     #expect(
       cluster.run(for: 120 * Self.second) {
@@ -253,7 +253,8 @@ import Wire
       #expect(cluster.nodes[node].adoptions == 1 && schedule(cluster, node)?.generation == 1)
     }
     // Its only block is the genesis, which is no recent pin. It can tell so only once enough peers have offered a checkpoint.
-    #expect(cluster.run(for: 5 * Self.second) { cluster.nodes[outdated].replica?.stateProgress?.needsGroupKey == true })
+    #expect(
+      cluster.run(for: 5 * Self.second) { cluster.nodes[outdated].replica?.stateProgress?.needsInvitation == true })
     #expect(cluster.nodes[outdated].adoptions == 0 && cluster.nodes[outdated].reports.isEmpty)
     expectAgreement(cluster)
   }

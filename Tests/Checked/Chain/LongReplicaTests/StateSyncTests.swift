@@ -382,7 +382,7 @@ import Wire
         cluster.push(observer, .message(from: 0, PeerMessage.blocks([far]).wireBytes), after: 0)
       }
       cluster.run(for: 50 * Duration64.millisecond) {
-        if cluster.nodes[observer].replica?.stateProgress?.needsGroupKey == true { seemsForeign = true }
+        if cluster.nodes[observer].replica?.stateProgress?.needsInvitation == true { seemsForeign = true }
         return self.isInSync(cluster, observer)
       }
     }
@@ -471,21 +471,19 @@ import Wire
     expectAgreement(cluster)
   }
 
-  /// Genesis names none of those who vote by now: the group key proves their state, and nothing else does.
-  @Test(arguments: [true, false]) func s1_theGroupKeyProvesTheStateOfALaterCommittee(isKeyKnown: Bool) throws {
+  /// The genesis does not name the committee that votes by now, so only an invitation can vouch for its state.
+  @Test(arguments: [true, false]) func s1_anInvitationProvesTheStateOfALaterCommittee(isInvited: Bool) throws {
     let cluster = SuccessionTests.network()
-    let key = try #require(cluster.groupKey())
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
     #expect(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     for node in cluster.nodes { node.keptBlocks = 20 }
     trade(cluster, for: 60)
     cluster.catchUpBy = .stateIfNeeded
-    if isKeyKnown { cluster.trustedGroupKey = key }
-    let observer = cluster.addObserver()
+    let observer = cluster.addObserver(invitation: isInvited ? cluster.invitation() : nil)
     let isThere = cluster.run(for: 120 * Self.second) { cluster.heights[observer] + 2 >= cluster.heights[0] }
-    #expect(isThere == isKeyKnown)
-    #expect(cluster.nodes[observer].adoptions == (isKeyKnown ? 1 : 0))
-    if isKeyKnown { #expect(cluster.nodes[observer].committee?.n == 5) }
+    #expect(isThere == isInvited)
+    #expect(cluster.nodes[observer].adoptions == (isInvited ? 1 : 0))
+    if isInvited { #expect(cluster.nodes[observer].committee?.n == 5) }
     expectAgreement(cluster)
   }
 }

@@ -14,7 +14,7 @@ extension NetworkTests {
       let port = try #require(devnet.document["nodes"][0]["listener"].text.split(separator: ":").last)
       let notReadOnly: Set = [
         "/v1/transactions", "/v1/margin/what-if", "/v1/records", "/v1/oracle/feeds", "/v1/oracle/lines", "/v1/duties",
-        "/v1/test/observations", "/v1/risk/stress", "/account",
+        "/v1/test/observations", "/v1/risk/stress", "/v1/invitation", "/account",
       ]
       let paths = try OpenAPI().document["paths"]
       for (listener, absent) in [(devnet.api(0), Set(["/", "/account"])), (API(socket: String(port)), notReadOnly)] {

@@ -82,7 +82,7 @@ extension NetworkTests {
       }
       for (path, target) in [
         ("/v1/status", "/v1/status"), ("/v1/genesis", "/v1/genesis"), ("/v1/oracle", "/v1/oracle"),
-        ("/v1/oracle/feeds", "/v1/oracle/feeds"),
+        ("/v1/oracle/feeds", "/v1/oracle/feeds"), ("/v1/invitation", "/v1/invitation"),
         ("/v1/waiting-deposits", "/v1/waiting-deposits"),
         ("/v1/withdrawals", "/v1/withdrawals"), ("/v1/listing-rules", "/v1/listing-rules"),
         ("/v1/parameters", "/v1/parameters"), ("/v1/tuning", "/v1/tuning"), ("/v1/sealing", "/v1/sealing"),

@@ -24,8 +24,6 @@ final class StateSyncHosting {
   private var progress: (height: Height, since: Instant) = (0, 0)
   /// No node is taken away before the committee has changed.
   private var waitsForChange: Bool
-  /// The group key in the operators' configuration files.
-  private var groupKey: PublicKey?
 
   init(_ options: StateSyncOptions, random: SeededRandom) {
     self.options = options
@@ -40,7 +38,6 @@ final class StateSyncHosting {
   func prepare(_ host: SimulatedHost, _ settings: inout ReplicaSettings, _ recovery: inout Recovery) {
     settings.catchUpBy = .whicheverIsFaster
     settings.recordsPerChunk = options.recordsPerChunk
-    settings.groupKey = groupKey
     host.fetched.loseTail(&random)
     if let (checkpoint, archive) = host.fetched.open(), checkpoint.height > host.toldHeight {
       recovery.fetched = (checkpoint, archive)
@@ -79,6 +76,7 @@ final class StateSyncHosting {
     simulation.note(.stateAdopted)
     if known.epoch > host.epoch { simulation.note(.stateOfLaterCommitteeAdopted) }
     if simulation.versionChecker.rules(of: known.epoch) != host.rules { simulation.note(.stateOfLaterVersionAdopted) }
+    let note = host.process?.replica.confirmation.note
     simulation.crash(host, for: random.between(10, 200) * Duration64.millisecond)
     host.fetched = FetchedState()
     do throws(StoreError) {
@@ -88,6 +86,7 @@ final class StateSyncHosting {
       if let ballot = try host.store.meta(LedgerMeta.ballot) {
         try store.commit(LedgerCommit(meta: [LedgerMeta.ballot: ballot]))
       }
+      if let note { try store.commit(note.commit) }
       host.store = store
     } catch {
       simulation.violate("CKPT-5: a fetched state makes a ledger", "\(who): \(error)")
@@ -98,7 +97,7 @@ final class StateSyncHosting {
 
   /// Called a few times a second.
   func tick(_ simulation: Simulation) {
-    configureGroupKey(simulation)
+    if simulation.retiredDisks == nil { invite(simulation) }
     if simulation.checker.height > progress.height { progress = (simulation.checker.height, simulation.now) }
     let isStalled: Bool = simulation.now - progress.since >= Self.stallMax
     if let absence {
@@ -110,15 +109,19 @@ final class StateSyncHosting {
     }
   }
 
-  /// CKPT-1: operators copy the key of the most advanced node, and restart a node that says that it needs
-  /// `ledger.group_key`.
-  private func configureGroupKey(_ simulation: Simulation) {
-    let running: [SimulatedHost] = simulation.honest.filter(\.isUp)
-    groupKey = running.max { $0.toldHeight < $1.toldHeight }?.process?.replica.groupKeys?.groupKey ?? groupKey
-    for host in running where host.process?.replica.stateProgress?.needsGroupKey == true {
-      if host.process?.replica.settings.groupKey != groupKey {
-        simulation.crash(host, for: 100 * Duration64.millisecond)
-      }
+  /// JOIN-2: once the founders have changed, operators get an invitation from the most advanced node for one that has lost its
+  /// disk, and for one that asks.
+  private func invite(_ simulation: Simulation) {
+    let committee = simulation.presentCommittee
+    guard committee.keys != simulation.committee.keys else { return }
+    for host in simulation.honest where host.invitation?.epoch != committee.epoch {
+      let isEmpty = (try? host.store.head()) == nil
+      guard isEmpty || host.process?.replica.stateProgress?.needsInvitation == true,
+        let front = simulation.honest.filter(\.isUp).max(by: { $0.toldHeight < $1.toldHeight }),
+        let invitation = simulation.invitation(from: front), invitation.epoch == committee.epoch
+      else { continue }
+      host.invitation = invitation
+      simulation.crash(host, for: 100 * Duration64.millisecond)
     }
   }
 

@@ -51,6 +51,14 @@ final class GrownNetwork {
     addresses[name] = address
   }
 
+  /// Gives a stopped node an invitation from a running one.
+  func invite(_ name: String, from inviter: String) throws {
+    let invitation = devnet.run(["invite", "--socket", api(inviter).socket])
+    try #require(invitation.code == 0, invitation.summary)
+    let result = devnet.run(["init", "--home", home(name), "--join", "-"], input: invitation.output)
+    try #require(result.code == 0, result.summary)
+  }
+
   /// Gives a setting of a stopped node another value, written as in the file.
   func set(_ setting: String, to value: String, on name: String) throws {
     let path: String = home(name) + "/novation.toml"

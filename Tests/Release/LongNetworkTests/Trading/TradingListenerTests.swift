@@ -30,6 +30,7 @@ extension NetworkTests {
       let operators: Set = ["/metrics", "/v1/accounts", "/v1/tuning", "/v1/validators/refusal"]
       let absent: Set = [
         "/v1/oracle/feeds", "/v1/oracle/lines", "/v1/duties", "/v1/risk/stress", "/v1/test/observations",
+        "/v1/invitation",
       ]
       let paths = try OpenAPI().document["paths"]
       #expect(operators.union(absent).isSubset(of: paths.keys))

@@ -43,7 +43,7 @@ extension NetworkTests {
       try network.start(name)
     }
 
-    @Test func `RECONF-6 without a group key, nodes replay the blocks of every committee`() throws {
+    @Test func `RECONF-6 nodes replay the blocks of every committee`() throws {
       defer { network.tearDown() }
       try outgrowTheFounder()
 
@@ -61,9 +61,9 @@ extension NetworkTests {
       // Nobody dials an observer, and the advice of its warning is all that it needs.
       try network.create("watcher", role: "observer")
       try network.start("watcher")
-      #expect(Moment.wait { network.warns("watcher", of: "name a current one in network.peers") }, network.logs())
+      #expect(Moment.wait { network.warns("watcher", of: "get an invitation") }, network.logs())
       try network.stop("watcher")
-      try network.name("b", asPeerOf: "watcher")
+      try network.invite("watcher", from: "b")
       try network.start("watcher")
       #expect(network.catchesUp("watcher", with: "a", as: "observer"), network.logs())
 
@@ -75,10 +75,9 @@ extension NetworkTests {
       #expect(network.catchesUp("node0", with: "a", as: "observer"), network.logs())
     }
 
-    @Test func `RECONF-6 with the group key, nodes fetch the state from pruned validators`() throws {
+    @Test func `JOIN-3 with an invitation, nodes fetch the state from pruned validators`() throws {
       defer { network.tearDown() }
       try outgrowTheFounder()
-      let groupKey: String = "\"\(network.api("a").status["groupKey"].text)\""
       let lastChange: Int = network.api("a").height
       for name in ["a", "b", "heir"] {
         try restart(name) {
@@ -93,20 +92,23 @@ extension NetworkTests {
       }
 
       try restart("c") { try network.wipe("c") }
-      try #require(Moment.wait { network.warns("c", of: "set ledger.group_key") }, network.logs())
+      try #require(Moment.wait { network.warns("c", of: "novation invite") }, network.logs())
       try network.stop("c")
-      try network.set("group_key", to: groupKey, on: "c")
+      try network.invite("c", from: "a")
       try network.start("c")
       try #require(network.catchesUp("c", with: "a", as: "validator"), network.logs())
       #expect(network.log("c").contains("state sync downloaded the state"), network.logs())
       #expect(isDispensable("a"), network.logs())
 
       try network.create("watcher", role: "observer")
-      try network.name("b", asPeerOf: "watcher")
-      try network.set("group_key", to: groupKey, on: "watcher")
+      try network.invite("watcher", from: "b")
       try network.start("watcher")
       #expect(network.catchesUp("watcher", with: "a", as: "observer"), network.logs())
       #expect(network.log("watcher").contains("state sync downloaded the state"), network.logs())
+
+      // JOIN-2: a node that loses only its ledger's database remembers whom it trusted.
+      try restart("b") { try FileManager.default.removeItem(atPath: network.home("b") + "/ledger/state") }
+      #expect(network.catchesUp("b", with: "a", as: "validator"), network.logs())
     }
   }
 }

@@ -131,8 +131,7 @@ private func genesisState(of cluster: Cluster) throws -> LedgerState {
   private func makeSynchronizer(_ catchUpBy: CatchUpBy) throws -> StateSynchronizer {
     let committee: Committee = Committee(of: try genesisState(of: Cluster()).clearing)
     return StateSynchronizer(
-      chain: committee.chain, committee: committee, scheme: .standIn, catchUpBy: catchUpBy, configuredKey: nil,
-      observersMax: 0)
+      chain: committee.chain, committee: committee, scheme: .standIn, catchUpBy: catchUpBy, observersMax: 0)
   }
 
   /// Ticks and returns the peers that are asked for their newest checkpoint.
@@ -162,8 +161,9 @@ private func genesisState(of cluster: Cluster) throws -> LedgerState {
 
     // The second offer was not requested, so it is ignored.
     var effects: [SyncEffect] = []
+    let trusted = try #require(Cluster().invitation())
     for _ in 0..<2 {
-      sync.consider([0], from: 1, node, pin: nil, at: 2 * Duration64.second, wall: 0, into: &effects)
+      sync.consider([0], from: 1, node, trusting: trusted, at: 2 * Duration64.second, into: &effects)
     }
     let refused: [ValidatorIndex?] = effects.map { if case .refuse(let peer, _) = $0 { peer } else { nil } }
     #expect(refused == [1])
