@@ -133,6 +133,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
   case unpaidDebitForgiven, heldWithdrawalPaysDebtor
+  // Backups.
+  case backupVouchesForItself, backupSignerUnchecked
   // Repair.
   case repairTrustsOnePeer
   // Risk controls.

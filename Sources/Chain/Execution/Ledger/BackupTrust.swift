@@ -49,7 +49,7 @@ public struct BackupTrust {
     }
     if invited == .conflicting { return .contradicted(by: "the invitation") }
     if let named, named != (head.hash, head.stateRoot) { return .contradicted(by: "--block with --state-root") }
-    if let signer, signers.contains(signer) { return .signed(signer) }
+    if let signer, signers.contains(signer) || Mutant.has(.backupSignerUnchecked) { return .signed(signer) }
     if named != nil { return .named }
     // The ledger may be damaged, which is a reason to restore.
     let own = ledger.flatMap { ledger in
@@ -58,6 +58,7 @@ public struct BackupTrust {
     if let own, own.hash == head.hash, own.stateRoot == head.stateRoot { return .inLedger }
     if invited == .vouched { return .invited }
     if own != nil { return .contradicted(by: "this node's ledger") }
+    if Mutant.has(.backupVouchesForItself) { return .invited }
     return invited == .earlier ? .beforeInvitation : .unvouched
   }
 

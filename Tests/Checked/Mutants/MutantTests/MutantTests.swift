@@ -305,6 +305,8 @@ extension Mutant {
     case .resumedNumbersRepeat, .holdLetsCashMove, .holdLetsHouseLiquidate: .script { resumptionAmongThieves() }
     case .unpaidDebitForgiven: .script { resumptionWithDebtor() }
     case .heldWithdrawalPaysDebtor: .script { resumptionWithHeldWithdrawal() }
+    case .backupVouchesForItself, .backupSignerUnchecked:
+      .script { SnapshotAttack.run(seed: 1).violations.first?.description }
     case .repairTrustsOnePeer: .script { repairAmongLiars() }
     case .delayedWithdrawalPaid: .script { CorrectionScenario.lateLimits.violation() }
     case .signedAccountReversed: .script { CorrectionScenario.claimedAccounts.violation() }
