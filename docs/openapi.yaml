@@ -1909,6 +1909,28 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/invitation:
+    get:
+      operationId: getInvitation
+      x-listeners: [socket]
+      tags: [reads]
+      summary: "An invitation with which another node joins this chain"
+      description: "It names this node's last stored block, and needs no quorum. A node that is unconfirmed or behind refuses."
+      responses:
+        "200":
+          description: "The invitation, valid for a week."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Invitation"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/oracle/feeds:
     get:
       operationId: listFeeds
@@ -4352,6 +4374,33 @@ components:
           oneOf:
             - $ref: "#/components/schemas/HomeLink"
             - type: "null"
+    Invitation:
+      description: "What a new node needs in order to join this chain."
+      type: object
+      required: [invitation, fingerprint, chainId, height, block, blockTime, expires, warnings]
+      properties:
+        invitation:
+          description: "The text for `novation init --join`."
+          type: string
+        fingerprint:
+          description: "A short hash of the invitation. `novation init --join` prints the same."
+          type: string
+        chainId:
+          $ref: "#/components/schemas/Hash"
+        height:
+          description: "Of the block that the new node's ledger must contain: the last one that this node has stored."
+          type: integer
+        block:
+          $ref: "#/components/schemas/Hash"
+        blockTime:
+          $ref: "#/components/schemas/Time"
+        expires:
+          $ref: "#/components/schemas/Time"
+        warnings:
+          description: "What the inviting operator should check before passing it on."
+          type: array
+          items:
+            type: string
     KeyEndorsement:
       type: object
       required: [validator, signature]

@@ -105,8 +105,10 @@ extension Backup {
   /// and with it what the node has promised. Gives the new path.
   public static func restoreFromPeers(configurationPath: String) throws -> String {
     let node = try NodeSetup(configurationPath: configurationPath)
-    guard node.genesis.isFetchable else {
-      throw NodeError("no peer can supply this chain from its first block: restore a backup with --from")
+    guard node.canFetchChain else {
+      throw NodeError(
+        "no peer can supply this chain from its first block: restore a backup with --from, or first give the node "
+          + "an invitation with `novation init --join`")
     }
     let ledger = node.configuration.node.home + "/ledger"
     guard FileAccess.exists(NodeHome.databasePath(ledger: ledger)) else {

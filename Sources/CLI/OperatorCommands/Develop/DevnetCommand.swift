@@ -220,6 +220,7 @@ struct DevnetCommand: AsyncParsableCommand {
       defer { progress.finish() }
       do {
         try devnet.startAll()
+        if !isNew { try await devnet.inviteStaleNodes(devnet.document.nodes.indices) }
         try await devnet.waitReady(timeoutSeconds: devnet.startSeconds) { progress.update($0) }
         if isNew {
           try await devnet.setListingRules()

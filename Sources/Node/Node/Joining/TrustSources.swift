@@ -39,6 +39,8 @@ struct TrustSources {
     }
   }
 
+  var hasInvitation: Bool { found.invitation != nil }
+
   /// Whether a node without any state has something by which to check the one that it fetches.
   var canFetchState: Bool {
     [found.invitation, found.remembered].contains { $0?.isExpired(at: Clock.wall) == false }
@@ -64,6 +66,12 @@ struct TrustSources {
 
   /// Whether the verdict shows that the operator's invitation has yet to be met.
   func isInvitationPending(_ confirmation: LedgerConfirmation) -> Bool {
-    found.invitation != nil && !confirmation.isConfirmed
+    hasInvitation && !confirmation.isConfirmed
   }
+}
+
+extension NodeSetup {
+  /// Whether this node could get the chain from peers without a ledger. An invitation names peers that the genesis may lack, and
+  /// stands in for the first state of a resumed chain (JOIN-5).
+  public var canFetchChain: Bool { genesis.isFetchable || (try? TrustSources(self))?.hasInvitation == true }
 }

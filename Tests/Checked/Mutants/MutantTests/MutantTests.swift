@@ -241,6 +241,9 @@ extension Mutant {
     case .fasterLinkReportBelieved: .linkLiars
     case .repairedShareUnchecked: .lostShares
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
+    case .invitedBlockNotCompared, .unconfirmedLedgerUnmarked:
+      .script { JoiningScenario(isPruned: false).run(seed: 1).first?.description }
+    case .groupKeyVouchesAlone: .script { JoiningScenario(isPruned: true).run(seed: 1).first?.description }
     case .stalledChainNotCut: .stateSync(.prunedWithoutKey)
     case .successionWithoutQuorum, .epochIgnoresTime: .rekey
     case .prematureActionAccepted: .upgrade(.none)
