@@ -51,7 +51,7 @@ package final class IntermissionTimer {
     let isLong = took >= Self.longTurn
     guard isRunning ? isLong && !isProlonged : isLong || isAskedFor else { return isRunning }
     isProlonged = isRunning
-    patience = took >= Self.turnWorthWaiting ? took : 0
+    patience = max(isProlonged ? patience : 0, took >= Self.turnWorthWaiting ? took : 0)
     phase = .listening(until: Clock.monotonic + patience)
     let length = min(max(took / Self.lengthDivisor, Self.lengths.lowerBound), Self.lengths.upperBound)
     timer.cancel()
