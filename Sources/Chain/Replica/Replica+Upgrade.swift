@@ -27,7 +27,8 @@ extension Replica {
   mutating func declareVersion(at height: Height, _ now: Moment) {
     guard committee.protocolRules.schedulesUpgradesByTime, role.isValidator, !ordering.isLaneSuspended, !isBehind,
       declarations.takeTurn(
-        toDeclare: settings.newestVersion, recorded: clearing.declaredVersion(of: identity.key), at: now.monotonic)
+        toDeclare: settings.newestVersion, recorded: clearing.declaredVersion(of: identity.key),
+        isAwaited: settings.newestVersion > clearing.protocolVersion && clearing.awaitsDeclarations, at: now.monotonic)
     else { return }
     let bytes = identity.transaction(.declareVersion(settings.newestVersion), random: height, at: now.wall)
     if laneAccepts(transactionBytes: bytes.count) {

@@ -10,8 +10,12 @@ struct VersionDeclarations: Sendable {
   private var nextTurn: Instant = .min
 
   /// Whether to declare `own` now. A version below the `recorded` one is declared too, which takes that back after a rollback.
-  mutating func takeTurn(toDeclare own: ProtocolVersion, recorded: ProtocolVersion, at now: Instant) -> Bool {
-    guard own != recorded, now >= nextTurn else { return false }
+  ///
+  /// - Parameter isAwaited: An upgrade that this node can run waits for recent declarations (UPGRADE-3).
+  mutating func takeTurn(toDeclare own: ProtocolVersion, recorded: ProtocolVersion, isAwaited: Bool, at now: Instant)
+    -> Bool
+  {
+    guard own != recorded || isAwaited, now >= nextTurn else { return false }
     nextTurn = now.saturatingAdding(Self.pause)
     return true
   }

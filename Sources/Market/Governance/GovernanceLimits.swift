@@ -18,6 +18,8 @@ public enum GovernanceLimits {
   /// UPGRADE-3: the blocks from the one in which an upgrade falls due to its activation. That is one more than a batch of
   /// sealed orders gets to open (SEAL-11).
   public static func activationNotice(faults: Int) -> Height { Height(clamping: faults) + 9 }
+  /// UPGRADE-3: how long a declaration shows that its node still runs. A node repeats it several times within that.
+  public static let declarationAgeMax: Timestamp = 15 * Duration64.second
   /// ATTEST-1: for one voting key.
   public static let maxAttestationKeysPerDay: UInt32 = 16
   /// No removal leaves fewer (V3).

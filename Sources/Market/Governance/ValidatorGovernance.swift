@@ -446,9 +446,11 @@ public struct ValidatorGovernance: StateTables {
   }
 
   /// UPGRADE-2. The identity key signs, because only the node knows which release it runs.
-  public mutating func declare(_ version: ProtocolVersion, by sender: ActionSender) throws(GovernanceError) {
+  public mutating func declare(_ version: ProtocolVersion, by sender: ActionSender, at time: Timestamp)
+    throws(GovernanceError)
+  {
     _ = try committee.authorize(sender)
-    upgradeGate.declare(version, for: sender.key, under: protocolState.rules.version)
+    upgradeGate.declare(version, for: sender.key, under: protocolState.rules.version, at: time)
   }
 
   /// H7 to H9.

@@ -96,7 +96,9 @@ extension Model {
       guard case .timedUpgrade(let upgrade) = motion.subject, isDecided(motion), upgrade.time <= time else {
         return false
       }
-      return state.declaredVersions.values.count { $0 >= upgrade.version } >= quorumOfVoters
+      let oldest = state.upgradeDueSince == nil ? time - 15 * Duration64.second : .min
+      return state.declaredVersions.values.count { $0.version >= upgrade.version && $0.time >= oldest }
+        >= quorumOfVoters
     }
     state.upgradeDueSince = isDue ? state.upgradeDueSince ?? state.height : nil
   }
@@ -104,7 +106,7 @@ extension Model {
   /// UPGRADE-2
   mutating func declare(_ version: ProtocolVersion, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
     guard genesis.validators.contains(signer), account.words == signer.words else { throw Rejection(.notAuthorized) }
-    state.declaredVersions[signer] = version
+    state.declaredVersions[signer] = (version, state.timestamp)
   }
 
   mutating func propose(_ change: ValidatorChange, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {

@@ -202,7 +202,7 @@ package struct State: Sendable {
   var namings: [PublicKey: [Timestamp]] = [:]
   package var nextMotion: ChangeID = 1
   /// UPGRADE-2: the last word of each identity key.
-  var declaredVersions: [PublicKey: ProtocolVersion] = [:]
+  var declaredVersions: [PublicKey: (version: ProtocolVersion, time: Timestamp)] = [:]
   /// UPGRADE-3: since the end of this block, the decided upgrade has been due without a break.
   var upgradeDueSince: Height?
   /// VOTE-1: what has lapsed at the start of the open block, which reports it at its end.

@@ -108,6 +108,15 @@ extension ClearingHouse {
     market.rulebook.governance.declaredVersion(of: identity)
   }
 
+  /// UPGRADE-3: whether the time of a decided upgrade has come, and it waits for recent declarations of a quorum.
+  public var awaitsDeclarations: Bool { timedUpgrade.map { $0.time <= timestamp && upgrade == nil } ?? false }
+
+  /// UPGRADE-3: whether a validator counts as ready for a version.
+  public func isReady(_ identity: PublicKey, for version: ProtocolVersion) -> Bool {
+    market.rulebook.governance.upgradeGate.hasDeclared(
+      version, identity, recentAt: awaitsDeclarations ? timestamp : nil)
+  }
+
   /// V14: what a program cannot follow that runs `newest` at most, in force or to come.
   public func upgrade(beyond newest: ProtocolVersion) -> Upgrade? { market.rulebook.governance.upgrade(beyond: newest) }
 

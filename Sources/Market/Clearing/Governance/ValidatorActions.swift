@@ -61,7 +61,10 @@ enum ValidatorActions {
     _ version: ProtocolVersion, _ signer: PublicKey, _ account: AccountIndex, in market: inout MarketState
   ) throws(Rejection) {
     let sender = sender(signer, account, in: market)
-    do { try market.rulebook.governance.declare(version, by: sender) } catch { throw Rejection(governance: error) }
+    let time = market.block.time
+    do { try market.rulebook.governance.declare(version, by: sender, at: time) } catch {
+      throw Rejection(governance: error)
+    }
   }
 
   /// Governance counts the votes for a market change, but cannot read it.

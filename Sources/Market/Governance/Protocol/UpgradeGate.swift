@@ -3,19 +3,34 @@
 // The activation block has to be known a little in advance: an outdated node stops in front of it, and no batch of sealed orders
 // may close just before it. So an upgrade that is due first gets a height a few blocks ahead. Each of those blocks checks again,
 // and calls the activation off if the upgrade is no longer due.
+//
+// Only recent declarations choose a block. A validator that has declared the version and then died would otherwise complete the
+// quorum, and the chain would halt when the outdated nodes stop.
 
 public import Ledger
-import Primitives
+public import Primitives
 import Wire
 
 /// Holds the versions that validators say their nodes run, and the activation block once it is chosen.
 public struct UpgradeGate: StateTables {
   private struct Declaration: TableRecord {
     let version: ProtocolVersion
+    let time: Timestamp
 
-    init(version: ProtocolVersion) { self.version = version }
-    func encode(to writer: inout WireWriter) { writer.write(version) }
-    init(from reader: inout WireReader) throws(WireError) { version = try reader.read() }
+    init(version: ProtocolVersion, at time: Timestamp) {
+      self.version = version
+      self.time = time
+    }
+
+    func encode(to writer: inout WireWriter) {
+      writer.write(version)
+      writer.write(time)
+    }
+
+    init(from reader: inout WireReader) throws(WireError) {
+      version = try reader.read()
+      time = try reader.read()
+    }
   }
 
   /// By identity key. Only a version after the one in force has a record.
@@ -33,10 +48,20 @@ public struct UpgradeGate: StateTables {
   /// The version that a validator has declared, if that is later than the one in force.
   func declaredVersion(of identity: PublicKey) -> ProtocolVersion? { declarations[HealthKey(identity)]?.version }
 
+  /// Whether a validator has declared `target` or a later version. With `recentAt`, it must have done so shortly before that time.
+  public func hasDeclared(_ target: ProtocolVersion, _ identity: PublicKey, recentAt time: Timestamp?) -> Bool {
+    guard let declaration = declarations[HealthKey(identity)], declaredVersion(of: identity) ?? 0 >= target else {
+      return false
+    }
+    return time.map { $0 <= declaration.time.saturatingAdding(GovernanceLimits.declarationAgeMax) } ?? true
+  }
+
   /// Replaces what the validator has declared before, so a lower version takes that back.
-  mutating func declare(_ newest: ProtocolVersion, for identity: PublicKey, under present: ProtocolVersion) {
+  mutating func declare(
+    _ newest: ProtocolVersion, for identity: PublicKey, under present: ProtocolVersion, at time: Timestamp
+  ) {
     if newest > present {
-      declarations.put(Declaration(version: newest), for: HealthKey(identity))
+      declarations.put(Declaration(version: newest, at: time), for: HealthKey(identity))
     } else {
       declarations.remove(HealthKey(identity))
     }
@@ -46,8 +71,10 @@ public struct UpgradeGate: StateTables {
   mutating func endBlock(
     awaiting decided: TimedUpgrade?, committee: Members, successors: Members, in context: GovernanceContext
   ) {
+    // Nodes stop repeating their declarations once the block is chosen.
+    let recentAt = upgrade == nil ? context.time : nil
     guard let decided, context.time >= decided.time || Mutant.has(.upgradeIgnoresTime),
-      isReady(committee, for: decided.version), isReady(successors, for: decided.version)
+      [committee, successors].allSatisfy({ isReady($0, for: decided.version, recentAt: recentAt) })
     else {
       chosen.remove(SingletonKey())
       return
@@ -57,8 +84,8 @@ public struct UpgradeGate: StateTables {
     chosen.put(Upgrade(version: decided.version, from: from), for: SingletonKey())
   }
 
-  private func isReady(_ members: Members, for target: ProtocolVersion) -> Bool {
-    let ready = members.validators.count { declaredVersion(of: $0.key) ?? 0 >= target }
+  private func isReady(_ members: Members, for target: ProtocolVersion, recentAt time: Timestamp?) -> Bool {
+    let ready = members.validators.count { hasDeclared(target, $0.key, recentAt: time) }
     return ready >= members.quorum || Mutant.has(.upgradeIgnoresReadiness)
   }
 

@@ -11,7 +11,7 @@ public struct TimedUpgradeReport {
   /// Nil until the upgrade is due.
   private let activation: Height?
   private let hasTimeCome: Bool
-  /// The names of the validators that have not declared the version.
+  /// The names of the validators that have not declared the version, or have fallen silent since.
   private let unready: [String]
   /// How many of them a quorum lacks.
   private let shortfall: Int
@@ -22,7 +22,7 @@ public struct TimedUpgradeReport {
     self.upgrade = upgrade
     activation = clearing.upgrade?.from
     hasTimeCome = clearing.timestamp >= upgrade.time
-    unready = clearing.validators.filter { clearing.declaredVersion(of: $0.key) < upgrade.version }.map(\.name)
+    unready = clearing.validators.filter { !clearing.isReady($0.key, for: upgrade.version) }.map(\.name)
     shortfall = max(0, clearing.voters.quorum - (clearing.validators.count - unready.count))
   }
 

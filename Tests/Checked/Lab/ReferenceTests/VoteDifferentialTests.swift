@@ -21,16 +21,16 @@ import Testing
     var time = genesis.time
     var lapses = 0
     for height in 1...1_000 as ClosedRange<Height> {
-      time += pick([1, 1, 1, 1, 1, 600, 3_600, 200_000]) * Duration64.second
+      time += height.isMultiple(of: 40) ? pick([1, 4, 8]) * Duration64.day : pick([0, 1]) * Duration64.second
       let version = engine.protocolVersion
       let id = pick(engine.changes.map(\.id) + [model.state.nextMotion])
       let upgrade = TimedUpgrade(
-        version: version + pick([1, 1, 1, 2]), time: time + pick([0, 5, 20]) * Duration64.day)
+        version: version + pick([1, 1, 1, 2]), time: time + pick([0, 2, 2, 20]) * Duration64.day)
       let actions: [Action] = [
         .proposeChange(pick([.timedUpgrade(upgrade), .upgrade(Upgrade(version: version + 1, from: height + 9))])),
         .proposeChange(.parameter(ParameterValue(.auctionCooldownFactor, 5))), .approveChange(id), .approveChange(id),
         .approveChange(id), .approveChange(id), pick([.withdrawChange(id), .approveChange(id)]),
-        .declareVersion(version + pick([0, 1, 1, 1, 1, 2])),
+        .declareVersion(version + pick([0, 1, 1, 2])), .declareVersion(version + 1), .declareVersion(version + 1),
       ]
       let transaction = Transaction(
         chain: chain, signer: pick(genesis.validators), nonce: Nonce.make(time: time, random: height),

@@ -27,12 +27,11 @@ import Wire
 
   private func pass(blocks: Height) { for _ in 0..<blocks { market.block([]) } }
 
-  /// Schedules an upgrade for which three validators are ready, and makes the block in which its time comes.
+  /// Schedules an upgrade for which three validators are ready, and makes the blocks up to the one in which it falls due.
   private func makeDue() {
-    declare(by: 0, 1, 2)
     chamber.agree(upgrade(after: Duration64.hour), 1)
     market.time += Duration64.hour
-    pass(blocks: 1)
+    declare(by: 0, 1, 2)
   }
 
   @Test func `UPGRADE-1: an upgrade names the next version and a time to come, and no height`() {
@@ -54,9 +53,9 @@ import Wire
   }
 
   @Test func `UPGRADE-1: no number of blocks brings an upgrade forward`() {
-    declare(by: 0, 1, 2, 3)
     chamber.agree(upgrade(after: Duration64.hour), 1)
     market.time += Duration64.hour - 1
+    declare(by: 0, 1, 2, 3)
     pass(blocks: 100)
     #expect(market.house.upgrade == nil && market.house.neededProtocolVersion == Self.next)
     market.time += 1
@@ -70,12 +69,27 @@ import Wire
   }
 
   @Test func `UPGRADE-3: an upgrade whose time has come waits for a quorum`() {
-    declare(by: 0, 1)
     chamber.agree(upgrade(after: Duration64.hour), 1)
     market.time += 30 * Duration64.day
+    declare(by: 0, 1)
     pass(blocks: 2 * Self.notice)
     #expect(market.house.upgrade == nil && market.house.timedUpgrade != nil)
     declare(Self.next + 1, by: 3)
+    pass(blocks: Self.notice)
+    #expect(market.house.protocolVersion == Self.next)
+  }
+
+  @Test func `UPGRADE-3: a validator that has died since its declaration completes no quorum`() {
+    declare(by: 0, 1, 2)
+    chamber.agree(upgrade(after: Duration64.hour), 1)
+    market.time += Duration64.hour
+    declare(by: 0, 1)
+    pass(blocks: 2 * Self.notice)
+    #expect(market.house.awaitsDeclarations)
+    #expect(chamber.keys.map { market.house.isReady($0, for: Self.next) } == [true, true, false, false])
+    declare(by: 3)
+    // The last blocks may come slowly.
+    market.time += Duration64.minute
     pass(blocks: Self.notice)
     #expect(market.house.protocolVersion == Self.next)
   }
