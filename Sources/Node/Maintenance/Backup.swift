@@ -139,7 +139,7 @@ public enum Backup {
     encoder.outputFormatting = [.sortedKeys, .prettyPrinted]
     let text = try encoder.encode(manifest)
     try FileAccess.write([UInt8](text) + [0x0a], to: partial + "/" + manifestName, mode: 0o600)
-    if let key { try StoredBackup(partial).sign(with: key, progress) }
+    if let key { try StoredBackup(partial).sign(.files, with: key, progress) }
     try FileAccess.move(partial, to: directory)
   }
 

@@ -135,8 +135,7 @@ public struct BackupFolder {
   /// Returns their names. One that is damaged or was altered stays as it is, and `backup verify` says why.
   private func signOlderBackups(by source: LMDBStore) -> [String] {
     guard let key else { return [] }
-    var adoption = BackupAdoption(by: source, key: key, progress: progress)
-    return backups.filter { (try? adoption.adopt(StoredBackup(path + "/" + $0))) == true }
+    return backups.filter { (try? StoredBackup(path + "/" + $0).adopt(by: source, key: key, progress)) == true }
   }
 
   /// Backups are named after their second.
@@ -173,13 +172,17 @@ public struct BackupFolder {
         guard try source.events(at: last + 1) != nil else {
           return ([], "the node has pruned the blocks after \(last)")
         }
-        _ = try backup.verifiedHistory(from: start, progress)
+        let files = try backup.verifiedHistory(from: start, progress)
         // A sole validator that was restored has made other blocks at the same heights.
         guard try backup.hashOfBlock(at: last + 1) == source.block(at: last + 1)?.hash else {
           return ([], "\(name) has other blocks than this ledger")
         }
-        // The new signature would cover that backup's files too.
-        if let key, !backup.isManifestSigned(by: key.identity) { return ([], "this host has not signed \(name)") }
+        // The new signature will cover these files too, and somebody else may have written them.
+        for file in files where key.flatMap({ backup.scopeSigned(by: $0.identity) }) != .files {
+          try HistoryFile.compare(file.part, at: file.path, with: source) {
+            progress("comparing the history with the ledger")
+          }
+        }
         return (parts, nil)
       }
       return ([], nil)

@@ -11,7 +11,7 @@ import Storage
 /// What an operator has given on the command line. A node adds its key, its ledger and its stored invitation.
 public struct BackupVouchers: Sendable {
   private let signer: PublicKey?
-  private let named: (block: Digest, stateRoot: Digest)?
+  let named: (block: Digest, stateRoot: Digest)?
   let invitation: InvitationFile?
 
   public init(

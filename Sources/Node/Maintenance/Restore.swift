@@ -60,10 +60,18 @@ extension Backup {
       do { try node.checkMapSize(ledger: fresh) } catch  where !past.isEmpty {
         throw NodeError("\(error)\n--without-history restores only the state and the newest blocks")
       }
-      try record(verdict, invitedTo: point, in: fresh, node, progress)
-      let isInvited = verdict == .invited || verdict == .beforeInvitation
+      var isWhole = false
+      if case .signed(let signer) = verdict { isWhole = backup.scopeSigned(by: signer) == .files }
+      if !isWhole { try record(verdict, invitedTo: point, in: fresh, node, progress) }
       warnings += restoreAccountHistory(
-        from: backup, isTrusted: !isInvited, present: ledger, into: fresh, node, progress)
+        from: backup, isTrusted: isWhole || vouchers.named != nil, present: ledger, into: fresh, node, progress)
+      if point == nil,
+        try source.head().map({ Clock.wall > $0.timestamp.saturatingAdding(TrustPoint.lifetime) }) == true
+      {
+        warnings.append(
+          "this backup is over a week old, so the node needs an invitation unless its seat and journal are intact: "
+            + "give it one with `novation init --join`")
+      }
       try vouchers.invitation?.install(besideGenesis: node.configuration.node.genesis)
     } catch {
       remove(fresh)
@@ -87,18 +95,19 @@ extension Backup {
     return (backup.manifest, kept, warnings, verdict.voucher)
   }
 
-  /// Unless a signature covers all of a restored ledger, checks its headers and replaces what it says about its own trust.
+  /// For a restored ledger of which only the state is vouched for: checks its headers, and replaces what it says about its own trust.
   private static func record(
     _ verdict: BackupTrust.Verdict, invitedTo point: TrustPoint?, in ledger: String, _ node: NodeSetup,
     _ progress: (String) -> Void
   ) throws {
-    if case .signed = verdict { return }
     let store = try LMDBStore(
       path: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain, opening: .existing)
     defer { store.close() }
-    try HeaderAudit.run(store, progress: progress)
-    if verdict == .beforeInvitation { try store.commit(TrustNote.unconfirmed.commit) }
-    if verdict == .invited, let point { try store.commit(TrustNote.confirmed(by: point.block).commit) }
+    try HeaderAudit.run(store, genesis: node.genesis, progress: progress)
+    // No invitation has the zero block, so a node still compares the ledger with the one that it has.
+    let confirming = verdict == .invited ? point?.block : nil
+    let trust: TrustNote = verdict == .beforeInvitation ? .unconfirmed : .confirmed(by: confirming ?? .zero)
+    try store.commit(LedgerCommit(restoredAt: try store.head()?.height ?? 0, trust: trust))
   }
 
   /// Puts a stopped node's ledger aside, so that the node fetches the chain from its peers when it starts. The journal stays,
@@ -135,8 +144,9 @@ extension Backup {
         saved = nil
         warnings.append(
           """
-          the backup's account history is left out, because an invitation vouches only for the state. The node rebuilds it from \
-          the blocks that it has. If you trust the backup's files, restore it with --signer, or with --block and --state-root
+          the backup's account history is left out, because only its state is vouched for. If `novation pnl` then lacks earlier \
+          trades and you trust the backup's files, restore it again with --block \(backup.manifest.block) \
+          --state-root \(backup.manifest.stateRoot)
           """)
       }
     } catch {

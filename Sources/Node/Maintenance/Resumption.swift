@@ -95,7 +95,7 @@ public struct Resumption {
       let state = try StateFile.load(statePath)
       try StateFile.require(state, named: statePath, isResumedAt: point)
       warnings = try check(state, resumedBy: genesis, isConfirmed: isConfirmed)
-      try requireNoVotes(of: node, hasGenesis: present?.chain == genesis.chain, isNew: isNew)
+      try requireNoVotes(of: node, isNew: isNew)
       progress("writing the ledger")
       let unconfirmable = try StateFile.restore(state, named: statePath, into: node, isNew: true).warnings
       if isConfirmed { warnings += unconfirmable }
@@ -133,18 +133,19 @@ public struct Resumption {
   }
 
   /// A node gets an empty journal, and so votes at once. That is safe only if it has never run the new chain.
-  private func requireNoVotes(of node: NodeSetup, hasGenesis: Bool, isNew: Bool) throws {
-    let hasBackup = backups.map { folder in
-      BackupFolder.backups(in: folder).contains {
-        (try? Backup.manifest(in: folder + "/" + $0))?.chain == node.genesis.chain.hex
-      }
+  private func requireNoVotes(of node: NodeSetup, isNew: Bool) throws {
+    let otherwise = "use `novation restore`, with --from and a backup of that chain or with --state"
+    for name in backups.map(BackupFolder.backups(in:)) ?? [] {
+      let manifest = try? Backup.manifest(in: (backups ?? "") + "/" + name)
+      guard manifest?.chain == node.genesis.chain.hex else { continue }
+      throw NodeError("this node has run the resumed chain, as its backup \(name) shows: \(otherwise)")
     }
     let identity = try node.loadIdentityFile().file.publicKey
-    guard !isNew, try hasBackup == true || (hasGenesis && !StateFile.isFirstStart(of: node, identity)) else { return }
+    guard !isNew, (try? StateFile.isFirstStart(of: node, identity)) != true else { return }
     throw NodeError(
       """
-      this node may already have voted on the resumed chain. If that chain has no blocks yet, add --new-chain. Otherwise use \
-      `novation restore`, with --from and a backup of that chain or with --state
+      this node has lost its ledger, so it may already have voted on the resumed chain. If no host has started that chain yet, \
+      add --new-chain. Otherwise \(otherwise)
       """)
   }
 

@@ -257,7 +257,9 @@ public enum StateFile {
         the ledger that is wrong, move \(ledger) aside and add --new-chain
         """)
     }
-    if let own = try? former.block(at: state.height), own.hash == state.block, own.stateRoot == root { return [] }
+    if let own = try? former.vouchingBlock(at: state.height), own.hash == state.block, own.stateRoot == root {
+      return []
+    }
     if let head = try? former.head(), let journal = try? StoppedLedger.journal(of: node),
       JournaledBlocks.confirms(state.block, root: root, in: journal, above: head.hash, chain: state.chain)
     {

@@ -88,6 +88,11 @@ public struct StateTrust: Sendable {
     defer { store.close() }
     // Nothing is executed for a state that the ledger has, and nothing after the state's block in any case.
     let ledger = try StoppedLedger(store, of: node, extent: .through(state.block))
+    guard try store.block(at: state.height) == nil || store.vouchingBlock(at: state.height) != nil else {
+      throw NodeError(
+        "the ledger of \(configurationPath) has block \(state.height) only from an unsigned backup, so it cannot vouch for \(name)"
+      )
+    }
     guard let own = try ledger.withUndecided.block(at: state.height) else {
       if let omission = ledger.omissions.first {
         throw NodeError("the node of \(configurationPath) cannot vouch for \(name): \(omission)")

@@ -77,9 +77,9 @@ struct StoredBackup {
 
   // MARK: Signature
 
-  func sign(with key: BackupKey, _ progress: (String) -> Void) throws {
+  func sign(_ scope: BackupSignature.Scope, with key: BackupKey, _ progress: (String) -> Void) throws {
     let signature = key.sign(
-      manifest: manifest.digest, ledger: try digest(of: ledgerPath, progress),
+      scope, manifest: manifest.digest, ledger: try digest(of: ledgerPath, progress),
       accounts: try digest(of: accounts.path, progress))
     try FileAccess.write(signature.wireBytes, to: signaturePath, mode: 0o600)
   }
@@ -97,9 +97,12 @@ struct StoredBackup {
     return signature
   }
 
-  /// Reads neither store. The manifest has the digests of the history files, so a new backup may build on those.
-  func isManifestSigned(by identity: PublicKey) -> Bool {
-    (try? signature()).map { $0.manifest == manifest.digest && $0.signer(scheme: .ed25519) == identity } == true
+  /// Nil unless `identity` has signed the manifest as it is. It reads neither store.
+  func scopeSigned(by identity: PublicKey) -> BackupSignature.Scope? {
+    guard let signature = try? signature(), signature.manifest == manifest.digest,
+      signature.signer(scheme: .ed25519) == identity
+    else { return nil }
+    return signature.scope
   }
 
   /// The identity that has signed the manifest and the ledger; nil for an unsigned backup. Throws if either has changed since.

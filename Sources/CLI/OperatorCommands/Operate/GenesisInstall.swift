@@ -32,7 +32,7 @@ struct GenesisInstall: ParsableCommand {
   @Option(
     help: "For a resumed genesis: the node's folder of backups. (default: that of the service)", completion: .directory)
   var backups: String?
-  @Flag(help: "For a resumed genesis that is installed already: confirm that its chain has no blocks yet.")
+  @Flag(help: "For a resumed genesis, on a host without a ledger: confirm that no host has started that chain yet.")
   var newChain: Bool = false
   @OptionGroup var json: JSONFlag
 

@@ -37,8 +37,17 @@ public struct BackupSignature: Hashable, Sendable, WireCodable {
     }
   }
 
+  /// What the signer vouches for.
+  public enum Scope: UInt8, Sendable {
+    /// It has written the files itself.
+    case files
+    /// It has only compared the last block and the state with its ledger.
+    case state
+  }
+
   private static let magic: [UInt8] = Array("novation-backup-signature/1\n".utf8)
 
+  public let scope: Scope
   /// The digest of the manifest, which names the chain, the block, the state root and the digests of the history files.
   public let manifest: Digest
   /// The digests of the ledger's file and of the account history's. The latter is zero if there is no such file.
@@ -47,33 +56,37 @@ public struct BackupSignature: Hashable, Sendable, WireCodable {
   private let endorsement: Endorsement
   private let signature: Signature
 
-  public init(manifest: Digest, ledger: Digest, accounts: Digest, key: Signer, endorsement: Endorsement) {
+  public init(_ scope: Scope, manifest: Digest, ledger: Digest, accounts: Digest, key: Signer, endorsement: Endorsement)
+  {
+    self.scope = scope
     self.manifest = manifest
     self.ledger = ledger
     self.accounts = accounts
     self.endorsement = endorsement
-    signature = key.sign(Self.message(manifest, ledger, accounts))
+    signature = key.sign(Self.message(scope, manifest, ledger, accounts))
   }
 
   /// The identity that has signed the three digests, or nil if a signature is invalid. Anybody can sign, so the caller must
   /// know this key from elsewhere.
   public func signer(scheme: SignatureScheme) -> PublicKey? {
-    let isSigned = scheme.verify(signature, Self.message(manifest, ledger, accounts), by: endorsement.key)
+    let isSigned = scheme.verify(signature, Self.message(scope, manifest, ledger, accounts), by: endorsement.key)
     return isSigned && endorsement.isValid(scheme: scheme) ? endorsement.identity : nil
   }
 
-  private static func message(_ manifest: Digest, _ ledger: Digest, _ accounts: Digest) -> [UInt8] {
-    magic + manifest.bytes + ledger.bytes + accounts.bytes
+  private static func message(_ scope: Scope, _ manifest: Digest, _ ledger: Digest, _ accounts: Digest) -> [UInt8] {
+    magic + [scope.rawValue] + manifest.bytes + ledger.bytes + accounts.bytes
   }
 
   public func encode(to writer: inout WireWriter) {
-    writer.write(raw: Self.message(manifest, ledger, accounts))
+    writer.write(raw: Self.message(scope, manifest, ledger, accounts))
     writer.write(endorsement)
     writer.write(signature)
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
     guard try reader.read(raw: Self.magic.count) == Self.magic else { throw reader.invalid("backup signature") }
+    guard let scope = Scope(rawValue: try reader.read(UInt8.self)) else { throw reader.invalid("scope") }
+    self.scope = scope
     manifest = try reader.readBytes32()
     ledger = try reader.readBytes32()
     accounts = try reader.readBytes32()

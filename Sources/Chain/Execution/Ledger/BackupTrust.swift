@@ -13,7 +13,7 @@ import Wire
 /// votes and certificates in a backup show only that it is not damaged.
 public struct BackupTrust {
   public enum Verdict: Hashable, Sendable {
-    /// A trusted identity has signed all its files.
+    /// A trusted identity has signed it.
     case signed(PublicKey)
     /// The operator has named its block and state root.
     case named
@@ -33,7 +33,7 @@ public struct BackupTrust {
   public var named: (block: Digest, stateRoot: Digest)?
   /// Of an invitation that has not expired.
   public var invitation: TrustPoint?
-  /// The host's own ledger. One that is unconfirmed itself counts for nothing.
+  /// The host's own ledger.
   public var ledger: (any LedgerStore)?
 
   public init() {}
@@ -52,9 +52,7 @@ public struct BackupTrust {
     if let signer, signers.contains(signer) || Mutant.has(.backupSignerUnchecked) { return .signed(signer) }
     if named != nil { return .named }
     // The ledger may be damaged, which is a reason to restore.
-    let own = ledger.flatMap { ledger in
-      (try? TrustNote(in: ledger) != .unconfirmed) == true ? try? ledger.block(at: head.height) : nil
-    }
+    let own = try? ledger?.vouchingBlock(at: head.height)
     if let own, own.hash == head.hash, own.stateRoot == head.stateRoot { return .inLedger }
     if invited == .vouched { return .invited }
     if own != nil { return .contradicted(by: "this node's ledger") }

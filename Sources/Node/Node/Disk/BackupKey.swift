@@ -62,8 +62,10 @@ public struct BackupKey: Sendable {
     try FileAccess.write(bytes, to: home + "/" + Self.fileName, mode: 0o600)
   }
 
-  public func sign(manifest: Digest, ledger: Digest, accounts: Digest) -> BackupSignature {
+  public func sign(_ scope: BackupSignature.Scope, manifest: Digest, ledger: Digest, accounts: Digest)
+    -> BackupSignature
+  {
     BackupSignature(
-      manifest: manifest, ledger: ledger, accounts: accounts, key: .ed25519(key), endorsement: endorsement)
+      scope, manifest: manifest, ledger: ledger, accounts: accounts, key: .ed25519(key), endorsement: endorsement)
   }
 }
