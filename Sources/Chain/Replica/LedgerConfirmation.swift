@@ -29,10 +29,15 @@ public struct LedgerConfirmation: Sendable {
     public var invitation: TrustPoint?
     /// The point that this node last saved for itself. It outlasts the loss of the ledger.
     public var remembered: TrustPoint?
+    /// The block of the invitation that had confirmed the node when it saved that point, if there was one.
+    public var rememberedOrigin: Digest?
     /// The operator has shown that a recent ledger or genesis is not enough, by naming a group key that it lacks, for example.
     public var doubtsLedger: Bool = false
 
     public init(invitation: TrustPoint? = nil) { self.invitation = invitation }
+
+    /// Whether the invitation is one that the node has not met before. What it remembers may then be a false chain.
+    public var hasNewInvitation: Bool { invitation.map { $0.block != rememberedOrigin } ?? false }
   }
 
   public private(set) var status: Status = .confirmed
@@ -42,6 +47,8 @@ public struct LedgerConfirmation: Sendable {
   public private(set) var lacksState: Bool = false
   /// The last block of the commit that confirms the ledger, once that has begun.
   private var confirmedThrough: Height?
+  /// The note that the awaited point will give. A remembered point speaks for the invitation that it goes back to.
+  private var awaitedNote: TrustNote?
 
   /// For a host that trusts its ledger.
   public init() {}
@@ -58,13 +65,15 @@ public struct LedgerConfirmation: Sendable {
     let isSeated = isOwn && Role.isSeatIntact(in: Committee(of: clearing), key: key, recovery: recovery)
     // A ledger with blocks of its own is newer than what the node remembers.
     let needsMemory = !isSeated && (!isOwn || recovery.head == nil)
-    let points = [sources.invitation, needsMemory ? sources.remembered : nil].compactMap(\.self)
-    guard let point = points.first(where: { !$0.isExpired(at: now) }) else {
-      let isRecent = head.map { now <= $0.timestamp.saturatingAdding(TrustPoint.lifetime) } ?? false
+    let memory = sources.remembered.flatMap { needsMemory && Self.isRecent($0.madeAt, at: now) ? $0 : nil }
+    let invitation = sources.invitation.flatMap { Self.isRecent($0.madeAt, at: now) ? $0 : nil }
+    guard let point = sources.hasNewInvitation ? invitation ?? memory : memory ?? invitation else {
+      let isRecent = head.map { Self.isRecent($0.timestamp, at: now) } ?? false
       status = isSeated || (isOwn && isRecent && !sources.doubtsLedger) ? .confirmed : .uninvited
       return
     }
-    guard note != .confirmed(by: point.block) else { return }
+    awaitedNote = .confirmed(by: point == memory ? sources.rememberedOrigin ?? point.block : point.block)
+    guard note != awaitedNote else { return }
     var verdict = TrustPoint.Verdict.earlier
     if let head {
       let votes = recovery.head?.stateCertificate
@@ -82,10 +91,23 @@ public struct LedgerConfirmation: Sendable {
       }
     }
     switch verdict {
-    case .vouched: note = .confirmed(by: point.block)
+    case .vouched: note = awaitedNote
     case .conflicting: (status, note) = (.contradicted(point), .unconfirmed)
     case .earlier, .unvouched: (status, note) = (.awaiting(point), .unconfirmed)
     }
+  }
+
+  /// A clock that is far in the past must not make everything recent.
+  private static func isRecent(_ time: Timestamp, at now: Timestamp) -> Bool {
+    now <= time.saturatingAdding(TrustPoint.lifetime) && time <= now.saturatingAdding(TrustPoint.lifetime)
+  }
+
+  /// JOIN-3: writes the verdict of the start into the ledger. A false or a halted chain may never bring another commit.
+  public func record(in store: any LedgerStore) throws(StoreError) {
+    guard let note, !lacksState, note != (try TrustNote(in: store)), !Mutant.has(.unconfirmedLedgerUnmarked) else {
+      return
+    }
+    try store.commit(note.commit)
   }
 
   public var isConfirmed: Bool { status == .confirmed }
@@ -120,7 +142,7 @@ public struct LedgerConfirmation: Sendable {
     {
     case .earlier, .unvouched: break
     case .conflicting where !Mutant.has(.invitedBlockNotCompared): status = .contradicted(point)
-    case .conflicting, .vouched: (confirmedThrough, note) = (height, .confirmed(by: point.block))
+    case .conflicting, .vouched: (confirmedThrough, note) = (height, awaitedNote)
     }
   }
 

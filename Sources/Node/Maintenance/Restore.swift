@@ -125,8 +125,17 @@ extension Backup {
     }
     return try FileAccess.asOwner(of: node.configuration.node.home) {
       try refuseIfRunning(ledger, node)
+      let accounts = AccountHistoryFile(ledger: ledger)
+      if accounts.exists, isUnconfirmed(ledger, node) { _ = try accounts.quarantine(as: "unconfirmed") }
       return try Quarantine.isolate(ledger: ledger, at: Clock.wall)
     }
+  }
+
+  /// JOIN-3: the account history beside such a ledger may be that of a false chain.
+  private static func isUnconfirmed(_ ledger: String, _ node: NodeSetup) -> Bool {
+    guard let store = try? NodeHome.openLedger(ledger, chain: node.genesis.chain).store else { return false }
+    defer { store.close() }
+    return (try? TrustNote(in: store)) == .unconfirmed
   }
 
   /// The node's own file is better if it is newer and goes back as far. A file that is ahead of the ledger serves only where
@@ -152,7 +161,8 @@ extension Backup {
     } catch {
       warnings.append("the backup's account history is left out: \(cause(of: error)) Another backup may have it.")
     }
-    let own = try? AccountHistoryFile(ledger: ledger).coverage(chain: node.genesis.chain)
+    let own =
+      isUnconfirmed(ledger, node) ? nil : try? AccountHistoryFile(ledger: ledger).coverage(chain: node.genesis.chain)
     let isOwnBetter = own.map { $0.height > saved?.height ?? 0 && $0.start <= saved?.start ?? .max } == true
     for case (let source, let coverage?) in [(ledger, isOwnBetter ? own : nil), (backup.directory, saved)]
     where node.genesis.isFetchable || coverage.height <= backup.manifest.height {

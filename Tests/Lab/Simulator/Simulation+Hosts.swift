@@ -47,6 +47,7 @@ extension Simulation {
         of: host.store, clearing: state.clearing, recovery: recovery, key: host.signer.publicKey,
         sources: LedgerConfirmation.Sources(invitation: host.invitation), now: host.clock.wall(at: now),
         scheme: options.signatures)
+      try recovery.confirmation.record(in: host.store)
     } catch {
       return violate("the ledger opens after a crash", "node \(host.number): \(error)")
     }

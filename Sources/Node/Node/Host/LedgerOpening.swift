@@ -74,10 +74,12 @@ struct LedgerOpening {
       of: store, clearing: state.clearing, recovery: recovery, key: identity, sources: trust.sources(for: state),
       now: Clock.wall, scheme: .ed25519)
     if trust.isInvitationPending(recovery.confirmation) { TrustMemory.forget(ledger: ledger) }
+    try recovery.confirmation.record(in: store)
     let hope = NodeWarnings.returnToVoting(validators: state.clearing.validators.count)
     if recovery.amnesiac {
       // From now on the journal itself says that votes were forgotten, until agreement says otherwise.
-      let committee = state.clearing.committeeNumber
+      // JOIN-4: a false chain could name a committee that the true one never reaches, and this node would never vote again.
+      let committee = recovery.confirmation.isConfirmed ? state.clearing.committeeNumber : 0
       let epoch = committee > 0 ? [JournalRecord.epoch(committee).wireBytes] : []
       try journal.rewrite(keeping: epoch + [JournalRecord.consensus(.amnesiac(true)).wireBytes])
       log.log(

@@ -21,7 +21,8 @@ public enum JoiningWarnings {
     switch replica.confirmation.status {
     case .confirmed: return nil
     case .uninvited:
-      return "\(uninvitedPrefix): nothing from the last week vouches for this node's ledger, so retired validators "
+      return
+        "\(uninvitedPrefix): nothing from the last week, by this machine's clock, vouches for this node's ledger, so retired validators "
         + "could lead it onto a false chain; \(advice)"
     case .contradicted(let point):
       return "\(unconfirmedPrefix): this node's ledger conflicts with block \(point.height) of its invitation"

@@ -31,13 +31,17 @@ public final class TrustMemory: @unchecked Sendable {
 
   public func start() { if host.isConfirmed { host.loop.execute { [self] in tick() } } }
 
-  /// Nil if there is none, or it is damaged or for another chain.
-  static func read(ledger: String, chain: Digest) -> TrustPoint? {
-    guard let bytes = try? FileAccess.read(path(ledger: ledger), limit: bytesMax),
-      let point = try? WireReader.decode(TrustPoint.self, from: Array(bytes.dropLast(32))),
-      bytes == contents(of: point), point.chain == chain
-    else { return nil }
-    return point
+  /// The point, and the block of the invitation that it goes back to. Nil if there is none, or it is damaged or for another chain.
+  static func read(ledger: String, chain: Digest) -> (point: TrustPoint, origin: Digest?)? {
+    guard let bytes = try? FileAccess.read(path(ledger: ledger), limit: bytesMax) else { return nil }
+    var reader = WireReader(bytes)
+    do throws(WireError) {
+      let point = try TrustPoint(from: &reader)
+      let origin = try reader.readOptional(of: Digest.self)
+      return bytes == contents(of: point, origin: origin) && point.chain == chain ? (point, origin) : nil
+    } catch {
+      return nil
+    }
   }
 
   /// For a node whose earlier knowledge may be that of a false chain.
@@ -45,9 +49,12 @@ public final class TrustMemory: @unchecked Sendable {
 
   private static func path(ledger: String) -> String { ledger + "/trusted" }
 
-  /// The point, followed by its checksum.
-  private static func contents(of point: TrustPoint) -> [UInt8] {
-    point.wireBytes + Blake2b.hash(point.wireBytes).bytes
+  /// It ends with a checksum.
+  private static func contents(of point: TrustPoint, origin: Digest?) -> [UInt8] {
+    var writer = WireWriter()
+    writer.write(point)
+    writer.write(origin)
+    return writer.bytes + Blake2b.hash(writer.bytes).bytes
   }
 
   private func tick() {
@@ -55,9 +62,11 @@ public final class TrustMemory: @unchecked Sendable {
     guard !isWriting, let point = host.withReplica({ $0.trustPoint(madeAt: nil) }), isWorthSaving(point) else { return }
     isWriting = true
     saved = point
+    let origin: Digest? =
+      if case .confirmed(let block) = host.withReplica({ $0.confirmation.note }) { block } else { nil }
     writer.async { [self] in
       // The former point stays if this fails, and the next renewal tries again.
-      try? FileAccess.write(Self.contents(of: point), to: path, mode: 0o600)
+      try? FileAccess.write(Self.contents(of: point, origin: origin), to: path, mode: 0o600)
       host.loop.execute { [self] in isWriting = false }
     }
   }

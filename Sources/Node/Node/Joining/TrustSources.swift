@@ -19,7 +19,8 @@ struct TrustSources {
   init(_ setup: NodeSetup) throws(ConfigurationError) {
     let (genesis, now) = (setup.genesis, Clock.wall)
     configuredKey = PublicKey(hex: setup.configuration.ledger.groupKey)
-    found.remembered = TrustMemory.read(ledger: setup.configuration.node.home + "/ledger", chain: genesis.chain)
+    let memory = TrustMemory.read(ledger: setup.configuration.node.home + "/ledger", chain: genesis.chain)
+    (found.remembered, found.rememberedOrigin) = (memory?.point, memory?.origin)
     let path = InvitationFile.path(besideGenesis: setup.configuration.node.genesis)
     guard FileAccess.exists(path) else { return }
     do {
@@ -64,9 +65,9 @@ struct TrustSources {
     return sources
   }
 
-  /// Whether the verdict shows that the operator's invitation has yet to be met.
+  /// Whether the verdict shows that a new invitation has yet to be met.
   func isInvitationPending(_ confirmation: LedgerConfirmation) -> Bool {
-    hasInvitation && !confirmation.isConfirmed
+    found.hasNewInvitation && !confirmation.isConfirmed
   }
 }
 

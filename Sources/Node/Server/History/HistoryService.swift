@@ -77,6 +77,8 @@ final class HistoryService: @unchecked Sendable {
       host.duties.holdForAccountHistory(from: nil)
       return
     }
+    // JOIN-4: the file would outlast a ledger that turns out to be false.
+    guard host.isConfirmed else { return }
     host.loop.execute { [weak self] in host.onFinalized = { [weak self] in self?.finalized($0) } }
     // A full ledger that lacks its first blocks could never make up for a late start.
     let cannotWait: Bool = configuration.ledger.history == .full && !source.isComplete

@@ -51,6 +51,7 @@ import Testing
   @Test(arguments: [false, true]) func `JOIN-2: a ledger or a genesis is trusted for a week`(isEmpty: Bool) throws {
     #expect(try status(isEmpty: isEmpty, days: 6) == .confirmed)
     #expect(try status(isEmpty: isEmpty, days: 8) == .uninvited)
+    #expect(try status(isEmpty: isEmpty, days: -8) == .uninvited)
     #expect(try status(isEmpty: isEmpty) { $0.doubtsLedger = true } == .uninvited)
   }
 
@@ -60,10 +61,14 @@ import Testing
     #expect(try status(key: cluster.key(0), note: .unconfirmed) == .uninvited)
   }
 
-  @Test func `JOIN-2: an invitation outranks a genesis and what the node remembers, until it expires`() throws {
+  @Test func `JOIN-2: a new invitation outranks a genesis and what the node remembers, until it expires`() throws {
     let remembered = altered { $0.height += 1 }
     #expect(try status(isEmpty: true) { ($0.invitation, $0.remembered) = (point, remembered) } == .awaiting(point))
     #expect(try status(isEmpty: true) { $0.remembered = remembered } == .awaiting(remembered))
+    let metBefore = try status(isEmpty: true) {
+      ($0.invitation, $0.remembered, $0.rememberedOrigin) = (point, remembered, point.block)
+    }
+    #expect(metBefore == .awaiting(remembered))
     #expect(try status(isEmpty: true, days: 8) { $0.invitation = point } == .uninvited)
     let renewed = altered { $0.madeAt += 30 * Duration64.day }
     #expect(try status(days: 30) { $0.invitation = renewed } == .confirmed)
@@ -72,6 +77,19 @@ import Testing
   @Test func `JOIN-3: a ledger with another block or state at the invited height is refused`() throws {
     for other in [altered { $0.block = .zero }, altered { $0.stateRoot = .zero }] {
       #expect(try status(key: cluster.key(0)) { $0.invitation = other } == .contradicted(other))
+    }
+  }
+
+  @Test func `JOIN-3: a refused ledger stays refused without the invitation`() throws {
+    let store = cluster.nodes[0].store.copy()
+    let state = try LedgerState(of: store, genesis: cluster.genesis, scheme: .standIn)
+    let recovery = state.recovery(journal: cluster.nodes[0].journal, amnesiac: false)
+    for invitation in [altered { $0.block = .zero }, nil] {
+      let verdict = try LedgerConfirmation(
+        of: store, clearing: state.clearing, recovery: recovery, key: cluster.key(0),
+        sources: LedgerConfirmation.Sources(invitation: invitation), now: cluster.moment.wall, scheme: .standIn)
+      try verdict.record(in: store)
+      #expect(!verdict.isConfirmed)
     }
   }
 
