@@ -56,6 +56,7 @@ extension NetworkTests {
       for command in [["backup", "--to"], ["export-state", "--out"]] {
         expect(devnet.run(command + [devnet.folder.path("laundered"), "--config", config]), exits: 1, "unconfirmed")
       }
+      try #require(FileManager.default.fileExists(atPath: devnet.home(3) + "/ledger/state"))
       let start = Program.runTool([try #require(Program.path), "start", "--config", config])
       #expect(start.code != 0 && (start.output + start.error).contains(/diverge|invitation/), start.summary)
 
