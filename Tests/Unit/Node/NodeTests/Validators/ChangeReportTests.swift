@@ -51,7 +51,7 @@ import Threshold
     let change = try #require(report(chamber).first)
     #expect(change.kind == "replace" && change.summary == "replace v3 with new 7 (\(key(7).hex)) at 10.0.1.7:7000")
     #expect(change.state == "open" && change.stage == "approval" && change.awaited == ["v1", "v2", "v3"])
-    #expect(change.waitsFor == "2 more approvals from v1, v2, v3")
+    #expect(change.waitsFor == "2 more approvals from v1, v2, v3, before 2026-01-12T08:00:00Z")
     #expect(change.attemptsAllowed == 3 && change.cause == "proposal")
   }
 
