@@ -110,5 +110,21 @@ extension NetworkTests {
       try restart("b") { try FileManager.default.removeItem(atPath: network.home("b") + "/ledger/state") }
       #expect(network.catchesUp("b", with: "a", as: "validator"), network.logs())
     }
+
+    @Test func `JOIN-5 a resumed chain is joined without its state file`() throws {
+      defer { network.tearDown() }
+      let resumed = try ResumedDevnet(network.devnet)
+      defer { resumed.stop() }
+      let invitation = network.devnet.run(["invite", "--socket", network.api("node0").socket])
+      let joined = network.devnet.run(
+        [
+          "init", "--home", network.home("watcher"), "--role", "observer", "--unencrypted", "--join", "-", "--listen",
+          "127.0.0.1:\(Socket.freePort())",
+        ], input: invitation.output)
+      try #require(joined.code == 0, "\(invitation.summary)\n\(joined.summary)")
+      try network.start("watcher")
+      #expect(network.catchesUp("watcher", with: "node0", as: "observer"), network.logs())
+      #expect(network.api("watcher").status["chainId"] == network.api("node0").status["chainId"])
+    }
   }
 }
