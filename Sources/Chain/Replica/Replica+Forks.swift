@@ -2,15 +2,24 @@
 // The host compares the claims with its ledger, and tells the operator.
 
 import Consensus
-import Execution
+public import Execution
 import Primitives
 
 extension Replica {
-  /// The next claim that the ledger can confirm or refute. Each is given once.
+  /// The next claim that this node's final blocks can confirm or refute. Each is given once.
   public mutating func takeFinalityClaim() -> FinalityClaim? {
-    let parent = blocks.finalChain.first.flatMap { blocks[$0]?.header.parentHash }
-    guard let head = blocks[parent ?? blocks.finalTip.hash]?.header else { return nil }
+    guard let head = blocks[blocks.finalChain.last ?? blocks.finalTip.hash]?.header else { return nil }
     return claims.takeNext(decidedBy: head)
+  }
+
+  /// The final blocks that the ledger lacks, oldest first and without their batches. On the losing side of a fork, the last
+  /// ones never get the votes that a commit needs.
+  public var uncommittedFinalBlocks: [FinalBlock] {
+    blocks.finalChain.compactMap { blocks[$0] }.compactMap { block in
+      block.certificate.map {
+        FinalBlock(proposal: block.proposal, batches: [], certificate: $0, stateCertificate: block.stateCertificate)
+      }
+    }
   }
 
   /// Consensus ignores a certificate of a view that it has settled, which is where a peer with a shorter history stands.

@@ -17,7 +17,7 @@ extension Diagnosis {
   /// The same for those that make a node unhealthy. Their remedy replaces the advice of the checks in `overruled`.
   private static let failuresOfWarnings: [(check: String, prefix: String, overruled: Set<String>)] = [
     ("history", ForkWatch.prefix, []),
-    ("chain", ChainEnd.prefix, ["journal", "share", "signing", "holders", "market"]),
+    ("chain", ChainEnd.prefix, ["journal", "share", "sealing", "coin", "signing", "holders", "market"]),
     ("files", FileKeeper.prefix, ["ledger", "journal", "share"]),
   ]
 

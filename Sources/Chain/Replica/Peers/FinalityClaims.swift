@@ -36,7 +36,7 @@ struct FinalityClaims {
     }
   }
 
-  /// Removes the oldest claim that a ledger which ends with `head` can confirm or refute. Headers go first, because they are
+  /// Removes the oldest claim that a chain which ends with `head` can confirm or refute. Headers go first, because they are
   /// only kept if they did not fit.
   mutating func takeNext(decidedBy head: Header) -> FinalityClaim? {
     let place =

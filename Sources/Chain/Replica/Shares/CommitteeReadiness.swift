@@ -16,8 +16,6 @@ public struct CommitteeReadiness: Sendable {
     public let states: [ShareState]
 
     public var count: Int { states.count { $0 == .held } }
-    /// Whether so many are known to lack their share that the rest cannot repair one (SHARE-1).
-    public var isBeyondRepair: Bool { states.count { $0 != .missing } < threshold }
     var holding: [Int] { states.indices.filter { states[$0] == .held } }
   }
 
@@ -57,6 +55,13 @@ public struct CommitteeReadiness: Sendable {
 
   /// This validator's share of the active sharing; nil where it needs none.
   public var ownShare: ShareState? { own.flatMap { active?.states[$0] } }
+
+  /// Whether so many lack their share that the rest cannot repair one (SHARE-1). Only voters count, because a validator that
+  /// catches up reports no share of a sharing that it has not reached.
+  public var isKeyBeyondRepair: Bool {
+    guard isInSync, let active else { return false }
+    return voting.indices.count { !voting[$0] || active.states[$0] != .missing } < active.threshold
+  }
 
   /// Holders beyond the threshold, negative if there are too few. Nil where this node cannot tell.
   public var spareHolders: Int? {

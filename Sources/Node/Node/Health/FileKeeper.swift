@@ -4,6 +4,7 @@
 // again at once. A copy of the ledger would be outdated by the next commit, so that is written back when the node stops.
 
 import Dispatch
+import Glibc
 import Ledger
 import Logging
 import Platform
@@ -44,8 +45,7 @@ public final class FileKeeper: @unchecked Sendable {
       queue.async { [self] in
         deleted = [journal.path, shares.path]
         for warning in [keepJournal(), keepShares()].compactMap({ $0 }) { log.error("\(warning)") }
-        // The journal's lock shows that no other node has taken this home.
-        if ledger.presence == .deleted, journal.presence == .inPlace { writeLedgerBack(progress) }
+        if ledger.presence == .deleted { writeLedgerBack(progress) }
         caller.resume()
       }
     }
@@ -55,6 +55,8 @@ public final class FileKeeper: @unchecked Sendable {
     switch ledger.presence {
     case .inPlace, .overwritten: nil
     case .moved: Self.movedWarning("ledger", store.path)
+    case .deleted where !FileAccess.exists(home):
+      "\(Self.prefix) this node's ledger, because \(home) was deleted: do not stop the node before that directory is back"
     case .deleted:
       "\(Self.prefix) this node's ledger, because \(store.path) was deleted or replaced: make sure that the disk has room "
         + "for a copy, and restart the node, which writes the open ledger back as it stops; do not kill it"
@@ -84,6 +86,8 @@ public final class FileKeeper: @unchecked Sendable {
     let warning = "\(Self.prefix) this node's \(name), because \(path) was deleted or replaced"
     do {
       if wasDeleted {
+        // Not the directories above it, whose removal means that more than this node is being thrown away.
+        if mkdir(home, 0o700) == 0 { FileOwner.adopt(directory: home) }
         try restore()
         log.warning(
           "this node's \(name) had been deleted or replaced; wrote the file again", metadata: ["path": "\(path)"])
@@ -101,10 +105,15 @@ public final class FileKeeper: @unchecked Sendable {
   private func writeLedgerBack(_ progress: () -> Void) {
     let folder = home + "/ledger"
     let database = NodeHome.databasePath(ledger: folder)
+    // The journal's lock shows that no other node has taken this home.
+    guard !FileAccess.exists(store.path) || [.inPlace, .overwritten].contains(journal.presence) else {
+      return log.error("the deleted ledger is not written back, because another node may be using its replacement")
+    }
     let aside = FileAccess.exists(store.path) ? folder + SetAside.suffix("/replaced-", for: folder) : nil
     log.notice("writing the deleted ledger back; do not kill this process", metadata: ["path": "\(store.path)"])
     do {
       progress()
+      if mkdir(folder, 0o700) == 0 { FileOwner.adopt(directory: folder) }
       if let aside { try FileAccess.move(database, to: aside) }
       try store.copy(to: database) { _ in progress() }
       log.notice("the ledger is back in its place", metadata: aside.map { ["replacement moved to": "\($0)"] })

@@ -46,6 +46,8 @@ struct ForkJudge: Sendable {
   private static let descendantsMax: Int = 256
 
   let store: any LedgerStore
+  /// The final blocks above the ledger, oldest first.
+  let uncommitted: [FinalBlock]
   let committee: Committee
   let scheme: SignatureScheme
 
@@ -80,7 +82,8 @@ struct ForkJudge: Sendable {
 
   /// The height of the ledger's first block from the certificate's view on, unless that is the certified one.
   private func conflict(with certificate: Certificate) -> Height? {
-    guard let first = try? store.firstHeight(), var high = (try? store.head())?.height,
+    guard let first = try? store.firstHeight(),
+      var high = uncommitted.last?.proposal.header.height ?? (try? store.head())?.height,
       let newest = block(at: high)?.proposal.header, newest.view >= certificate.view
     else { return nil }
     // Each block takes at least one view. Unless views were skipped, the search ends at this bound.
@@ -114,5 +117,7 @@ struct ForkJudge: Sendable {
     return .init(first.certificate, headers)
   }
 
-  private func block(at height: Height) -> FinalBlock? { (try? store.block(at: height)).flatMap(FinalBlock.init) }
+  private func block(at height: Height) -> FinalBlock? {
+    uncommitted.first { $0.proposal.header.height == height } ?? (try? store.block(at: height)).flatMap(FinalBlock.init)
+  }
 }

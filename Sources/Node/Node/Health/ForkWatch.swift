@@ -35,7 +35,8 @@ public final class ForkWatch: @unchecked Sendable {
 
   func check(_ replica: inout Replica) {
     guard warning == nil, !isJudging, let claim = replica.takeFinalityClaim() else { return }
-    let judge = ForkJudge(store: store, committee: replica.committee, scheme: .ed25519)
+    let judge = ForkJudge(
+      store: store, uncommitted: replica.uncommittedFinalBlocks, committee: replica.committee, scheme: .ed25519)
     isJudging = true
     queue.async { [self] in
       let found = judge.evidence(in: claim).map(save)

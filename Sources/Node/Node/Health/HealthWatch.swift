@@ -66,9 +66,11 @@ public final class HealthWatch: @unchecked Sendable {
     }
   }
 
-  /// The state of a node that is behind, or that gets no blocks, says nothing about the present.
+  /// The state of a node that is behind, or that gets no blocks, says nothing about the present. A wrong clock spoils the
+  /// prices too, and has a warning of its own.
   private func lookAtPrices(_ replica: Replica, _ host: ReplicaHost) {
-    let isCurrent = !replica.isBehind && host.clockLead != nil && NodeWarnings.stall(replica, host) == nil
+    let isClockRight = host.clockLead != nil && NodeWarnings.clock(lead: host.clockLead) == nil
+    let isCurrent = !replica.isBehind && isClockRight && NodeWarnings.stall(replica, host) == nil
     let validators = replica.clearing.validators
     guard isCurrent, let own = validators.firstIndex(where: { $0.key == host.identityKey }) else {
       return prices = OwnPriceWatch()

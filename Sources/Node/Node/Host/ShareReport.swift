@@ -36,7 +36,8 @@ public struct ShareReport: Sendable {
   private let prospect: String
   /// A fork also breaks the links between its sides, but they are not to blame.
   private let isForked: Bool
-  private let hasChainEnded: Bool
+  /// Nothing is repaired then, so no warning promises that.
+  public let hasChainEnded: Bool
 
   public init(_ replica: Replica, _ host: ReplicaHost) {
     readiness = replica.readiness(at: Clock.monotonic)
@@ -78,7 +79,7 @@ public struct ShareReport: Sendable {
       certificateAgeSeconds: certificateAge.map { $0 / Duration64.second }, certificatesStale: areCertificatesStale)
   }
 
-  private var isKeyLost: Bool { readiness.isInSync && readiness.active?.isBeyondRepair == true }
+  private var isKeyLost: Bool { readiness.isKeyBeyondRepair }
 
   public var missingShareWarning: String? {
     guard isShareMissing else { return nil }

@@ -50,8 +50,11 @@ extension APIServer {
       let prices = PriceReport(market.underlyings, quotes: isPublic ? [] : publisher.freshQuotes, now: host.clock.wall)
       let allowances = AllowanceWarnings.sentences(
         behind ? [] : replica.clearing.gapExposures(), underlyings: replica.clearing.terms.underlyings)
+      // These promise renewals, which take blocks.
+      let goesOn = troubles.chainEnd == nil
       let warnings: [String] = [
-        troubles.warnings, NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
+        troubles.warnings, NodeWarnings.all(replica, host, info), goesOn ? fallback.warnings : [], shares.warnings,
+        goesOn ? sealing.warnings : [],
         files.warnings, host.stuckHolds(first: files.firstHeight), behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
         behind ? [] : ConcentrationReport(of: replica.clearing).warnings(in: replica.clearing),

@@ -21,7 +21,7 @@ struct ShareLog {
       let isWorse =
         now?.hasPrefix(ShareReport.lostKeyPrefix) == true && before?.hasPrefix(ShareReport.lostKeyPrefix) != true
       if before == nil || isWorse, let now { log.warning("\(now)") }
-      if before != nil, now == nil, report.readiness.isInSync { log.notice("\(cleared)") }
+      if before != nil, now == nil, report.readiness.isInSync, !report.hasChainEnded { log.notice("\(cleared)") }
     }
     if report.sharesRepaired > last?.sharesRepaired ?? 0 {
       log.notice("the other validators have repaired this validator's share of the group key")

@@ -17,7 +17,8 @@ struct TroubleLog {
       ("files", report.lostFiles, .error), ("descriptors", [report.descriptors], .error),
       ("peers", report.unreachedPeers, .warning), ("prices", report.prices, .warning),
     ]
-    for (name, warnings, level) in subjects {
+    // Prices are not judged during a halt, which is no recovery.
+    for (name, warnings, level) in subjects where name != "prices" || report.halt == nil {
       let sentences = warnings.compactMap { $0 }
       let problem = sentences.first.map {
         ProblemLog.Problem(reason: $0, detail: sentences.dropFirst().joined(separator: ". "))

@@ -1,4 +1,4 @@
-// Validators whose files vanish, or whose descriptors run out, while they run (FILES-1).
+// Validators whose files vanish while they run (FILES-1), or that may open only a few.
 
 import Foundation
 import Glibc
@@ -49,6 +49,18 @@ extension NetworkTests {
       #expect(!devnet.log(1).contains("journal is") && !devnet.log(1).contains("without a key share"), devnet.logs())
     }
 
+    @Test func `FILES-1 a deleted home comes back with the ledger, the journal and the shares`() throws {
+      defer { devnet.tearDown() }
+      let (home, pid) = (devnet.home(1), try #require(devnet.pid(1)))
+      try FileManager.default.removeItem(atPath: home)
+      #expect(Moment.wait { FileManager.default.fileExists(atPath: home + "/ledger/journal") })
+      kill(pid, SIGTERM)
+      #expect(Moment.wait { !Devnet.isAlive(pid) })
+      for name in ["ledger/state/ledger.mdb", "shares"] {
+        #expect(FileManager.default.fileExists(atPath: "\(home)/\(name)"))
+      }
+    }
+
     @Test func `FILES-1 a moved ledger gets no second journal`() throws {
       defer { devnet.tearDown() }
       let ledger = devnet.home(1) + "/ledger"
@@ -59,30 +71,26 @@ extension NetworkTests {
       #expect(Moment.wait { devnet.gauge("novation_files_lost", on: 1) == 0 }, devnet.logs())
     }
 
-    @Test func aNodeWithoutDescriptorsSaysSoAndDoesNotSpin() throws {
+    @Test func idleConnectionsDoNotExhaustTheSmallestLimitOnDescriptors() throws {
       defer { devnet.tearDown() }
-      let pid = try #require(devnet.pid(3))
-      func limit(_ count: Int) -> Bool {
-        Program.runTool(["prlimit", "--pid", "\(pid)", "--nofile=\(count):"]).code == 0
-      }
-      func processorSeconds() -> Double {
-        let fields = TemporaryFolder.contents(of: "/proc/\(pid)/stat").split(separator: ")").last?.split(separator: " ")
-        // The user and system times.
-        return (fields ?? []).dropFirst(11).prefix(2).compactMap { Double($0) }.reduce(0, +)
-          / Double(sysconf(Int32(_SC_CLK_TCK)))
-      }
       let address = devnet.api(0).get("/v1/validators").json["validators"][3]["address"].text
       let port = try #require(address.split(separator: ":").last.flatMap { UInt16($0) })
-      try #require(limit(8))
-      let idle = (0..<8).flatMap { _ in [Socket(loopbackPort: port), Socket(unix: devnet.socket(3))] }
-      #expect(Moment.wait { devnet.log(3).contains("no file descriptor left") }, devnet.logs())
-      let before = processorSeconds()
-      sleep(4)
-      // A loop that spins takes a whole processor. Other load can only lower this figure.
-      #expect(processorSeconds() - before < 2)
-      withExtendedLifetime(idle) {}
-      try #require(limit(1024))
-      #expect(devnet.advances([3]), devnet.logs())
+      #expect(devnet.signal(SIGTERM, 3))
+      let command = [try #require(Program.path), "start", "--config", devnet.home(3) + "/novation.toml"]
+      let log = devnet.folder.path("log3")
+      let node = try ChildProcess(
+        ["/bin/sh", "-c", "ulimit -n 640; exec \"$@\"", "sh"] + command, environment: Program.commonVariables,
+        error: log)
+      defer { node.end() }
+      try #require(Moment.wait { devnet.api(3).get("/readyz").status == 200 }, "\(TemporaryFolder.contents(of: log))")
+      do {
+        let idle =
+          (0..<700).map { _ in Socket(loopbackPort: port) } + (0..<100).map { _ in Socket(unix: devnet.socket(3)) }
+        // The chain now needs this node's votes.
+        #expect(devnet.signal(SIGTERM, 2) && devnet.advances([0, 1], by: 10), devnet.logs())
+        withExtendedLifetime(idle) {}
+      }
+      #expect(devnet.advances([3]) && !TemporaryFolder.contents(of: log).contains("no file descriptor left"))
     }
   }
 }
