@@ -22,6 +22,8 @@ public struct PeerNetworkConfiguration {
   public var chain: Digest
   public var identity: SigningKey
   public var chosen: ChosenPeers
+  /// During a rotation in place: the key whose seat this node is taking over. Dialling that validator would reach this node.
+  public var formerKey: PublicKey?
   /// Where observers are that the operator named.
   public var named: [AgreementPublicKey: (host: String, port: Int)] = [:]
   /// OBS-11: the observers that may send more, and how many messages a second.
@@ -495,7 +497,7 @@ public final class PeerNetwork: @unchecked Sendable {
   /// committee does not know that nobody dials it any more. An observer dials those who feed it. One that may become a
   /// validator dials them all, because it takes a seat only if it reaches a quorum (CHANGE-8).
   private func isDialled(_ peer: Int) -> Bool {
-    guard members.indices.contains(peer) else { return false }
+    guard members.indices.contains(peer), members[peer].key != configuration.formerKey else { return false }
     if let index { return peer > index || (peer < index && isOverdue) }
     return (expected.contains(ownKey) && !chosen.isExclusive) || chosen.feeds(from: members[peer], among: members)
   }

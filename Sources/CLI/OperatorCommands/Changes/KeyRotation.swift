@@ -27,6 +27,8 @@ struct KeyRotation {
   private static let safetyPatience: Duration = .seconds(12)
   /// The node restarts during the hand-over, and reads its whole state.
   private static let restartPatience: Duration = .seconds(300)
+  /// A key that has waited longer may have been exposed along with the present one.
+  private static let preparedKeyLifetime: Int64 = 7 * Duration64.day
   private static let secondNodeAdvice: String = "rotate to a second node, with `novation validator rotate-key LINE`"
 
   private let options: ProposalOptions
@@ -56,6 +58,12 @@ struct KeyRotation {
     }
     let present = try explained { try node.loadIdentityFile() }
     let seat = try ownSeat(of: present.file.publicKey, in: document)
+    // An operator key is not meant to be on this host, so its owner may propose from another one.
+    let isProposedHere = signing.key != nil || seat.operatorKey == nil
+    if let earlier, !isProposedHere, !options.dryRun, try awaitsProposal(earlier) {
+      announce(earlier, isProposedHere: false)
+      return try await complete(earlier, isProposed: false)
+    }
     try await requireSpareKey()
     let next = SigningKey.generate()
     let plan = RotationPlan(
@@ -64,8 +72,6 @@ struct KeyRotation {
       attestationKey: seat.operatorKey == nil ? seat.attestationKey.flatMap { PublicKey(hex: $0) } : nil)
     try await SeatBelongings(signing).requireCash(for: plan.bond, of: plan.former)
     let file = try seal(next, like: present)
-    // An operator key is not meant to be on this host, so its owner may propose from another one.
-    let isProposedHere = signing.key != nil || seat.operatorKey == nil
     let change = try Roster(document).rotationInPlace(of: plan.former, to: plan.next)
     if isProposedHere { try await check(change, in: document) }
     guard !options.dryRun else { return say("The key can be rotated in place. Nothing was changed.") }
@@ -80,6 +86,12 @@ struct KeyRotation {
   }
 
   // MARK: Before anything changes
+
+  /// Whether an earlier run has announced a key that the operator key's owner may still propose.
+  private func awaitsProposal(_ plan: RotationPlan) throws -> Bool {
+    guard !plan.isFinished, Clock.wall - plan.preparedAt < Self.preparedKeyLifetime else { return false }
+    return try explained { try record.progress(of: plan) } == nil && (try? files.load(plan.next)) != nil
+  }
 
   private func ownSeat(of key: PublicKey, in document: ValidatorsDocument) throws -> ValidatorsDocument.Validator {
     guard let seat = seat(of: key, in: document) else {

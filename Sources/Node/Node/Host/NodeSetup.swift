@@ -151,6 +151,7 @@ public struct NodeSetup: Sendable {
       listenPort: Int(listen.port), messageBytesMax: Int(configuration.limits.peerMessage),
       backlogBytesMax: Int(configuration.limits.peerQueue), life: life, newestVersion: newestVersion)
     network.chosen.follow(from: genesis.members, to: known.members)
+    if let plan = try rotationPlan(), identity.publicKey == plan.next { network.formerKey = plan.former }
     network.named = named
     network.gateways = (gateways, gatewayAllowance.messagesPerSecond)
     return network

@@ -16,6 +16,8 @@ public struct RotationPlan: Codable, Equatable, Sendable {
   public let bond: Amount
   /// The attestation key to name again, in hexadecimal.
   public let attestationKey: String?
+  /// When the next key was generated.
+  public let preparedAt: Timestamp
   /// The command has installed the next key, and has nothing left to do.
   public var isFinished: Bool = false
 
@@ -24,6 +26,7 @@ public struct RotationPlan: Codable, Equatable, Sendable {
   ) {
     lineage = (earlier?.lineage.prefix { $0 != former.hex } ?? []) + [former.hex, next.hex]
     self.bond = bond
+    preparedAt = Clock.wall
     self.attestationKey = attestationKey?.hex
   }
 

@@ -46,6 +46,10 @@ public struct RotationSighting: Sendable {
     self.isStalled = isStalled
   }
 
+  /// What a node sees whose ledger nothing vouches for (JOIN-2). It cannot be admitted, whereas its former key's seat would vouch.
+  public static let unconfirmed: RotationSighting = RotationSighting(
+    .idle, height: 0, canSpareFormerKey: false, isStalled: true)
+
   /// The stage that follows `progress`, or nil if the node stays as it is.
   public func step(after progress: RotationProgress?) -> RotationProgress? {
     switch progress?.stage {

@@ -53,23 +53,29 @@ public struct RotationWatch: Sendable {
 
   private func advance() async throws -> Next {
     guard let plan = try setup.rotationPlan() else { return .rest }
-    let progress = try record.progress(of: plan)
-    guard progress?.stage != .inForce else { return .rest }
-    let sighting = try await host.readSpeculative { look(at: $0, for: plan) }
-    guard let step = sighting.step(after: progress) else { return progress?.stage == .handingOver ? .watch : .rest }
-    try record.save(step, of: plan)
-    if step.stage == .inForce {
-      log.notice("the next identity key has the seat", metadata: ["key": "\(plan.next.hex)"])
+    var progress = try record.progress(of: plan)
+    if let step = try await step(after: progress, of: plan) {
+      try record.save(step, of: plan)
+      progress = step
+      if step.stage == .inForce {
+        log.notice("the next identity key has the seat", metadata: ["key": "\(plan.next.hex)"])
+      }
     }
+    // This does not depend on a new step, because an error may have ended the pass that saved one.
     let wanted = try setup.loadIdentityFile().file.publicKey
-    guard wanted != key else {
-      if step.stage == .inForce { ParkedFiles(home: setup.configuration.node.home).discard(except: nil) }
-      return .watch
+    guard wanted == key else {
+      log.notice(
+        wanted == plan.next ? "restarting with the next identity key" : "restarting with the former identity key",
+        metadata: ["key": "\(wanted.hex)", "height": "\(progress?.height ?? 0)"])
+      return .restart
     }
-    log.notice(
-      wanted == plan.next ? "restarting with the next identity key" : "restarting with the former identity key",
-      metadata: ["key": "\(wanted.hex)", "height": "\(step.height)"])
-    return .restart
+    if progress?.stage == .inForce { ParkedFiles(home: setup.configuration.node.home).discard(except: nil) }
+    return progress?.stage == .handingOver ? .watch : .rest
+  }
+
+  private func step(after progress: RotationProgress?, of plan: RotationPlan) async throws -> RotationProgress? {
+    guard host.isConfirmed else { return RotationSighting.unconfirmed.step(after: progress) }
+    return try await host.readSpeculative { look(at: $0, for: plan) }.step(after: progress)
   }
 
   /// Whether a decided change replaces this node's key, or one has done so.

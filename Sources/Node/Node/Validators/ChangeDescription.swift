@@ -43,7 +43,8 @@ public struct ChangeDescription {
     case .remove, .attestationKey: return []
     case .replaceKey(let key, let new): return [ChangedValue("key", old: key.hex, new: new.hex)]
     case .replaceKeyAndAddress(let key, let new, let host, let port):
-      return values(of: .replaceKey(key, by: new)) + values(of: .address(key, host: host, port: port))
+      let move = values(of: .address(key, host: host, port: port)).filter { $0.old != $0.new }
+      return values(of: .replaceKey(key, by: new)) + move
     case .operatorKey(let key, let identity):
       return [ChangedValue("operatorKey", old: operatorKey(of: identity)?.hex, new: key.hex)]
     case .address(_, let host, let port):

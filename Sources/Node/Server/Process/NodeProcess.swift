@@ -138,7 +138,7 @@ public struct NodeProcess: Sendable {
     TrustMemory(host: host, ledger: ledger).start()
     host.scrubber.start(on: host, setup: setup, log: log)
     let rotation = RotationWatch(host: host, setup: setup, key: identity.publicKey, log: log)
-    let rotating = Task { if host.isConfirmed, await rotation.waitForChangeOfKey() { halted.raise(nil) } }
+    let rotating = Task { if await rotation.waitForChangeOfKey() { halted.raise(nil) } }
     log.info(
       "node started",
       metadata: [

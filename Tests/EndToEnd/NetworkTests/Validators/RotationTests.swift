@@ -13,19 +13,16 @@ extension NetworkTests {
       let network = try RotatingDevnet()
       let devnet = network.devnet
       defer { devnet.tearDown() }
-      func fund() throws {
-        let paid = devnet.ask(["transfer", "--to", network.keyPath, "--amount", "1000", "--key", "alice"])
-        try #require(paid.code == 0, paid.summary)
-      }
-      try fund()
-      let posted = try network.succeed("validator bond post 1000")
+      // The validator has 1,000,000 USD, which leaves too little for a second bond.
+      let posted = try network.succeed("validator bond post 500500")
       #expect(posted.error.contains("Signing with the node's identity key \(network.formerKey)"), posted.summary)
       try network.succeed("validator attestation-key set \(devnet.keyPath("bob"))")
       try network.succeed("backup --to \(devnet.folder.path("backup"))")
 
-      let poor = network.run("validator rotate-key")
+      let poor = network.run("validator rotate-key --no-wait")
       #expect(poor.code == 1 && poor.error.contains("--without-bond") && network.traces.isEmpty, poor.summary)
-      try fund()
+      let paid = devnet.ask(["transfer", "--to", network.keyPath, "--amount", "1000", "--key", "alice"])
+      try #require(paid.code == 0, paid.summary)
       let proposed = try network.succeed("validator rotate-key --no-wait")
       #expect(proposed.output.contains("`novation validator approve 1`"), proposed.summary)
       try network.approve(1)
@@ -39,7 +36,7 @@ extension NetworkTests {
       #expect(installed["publicKey"].text == network.seatedKey && installed["formerKey"].text == network.formerKey)
       let keyFile = TemporaryFolder.contents(of: network.keyPath)
       #expect(keyFile.contains(network.seatedKey) && keyFile.contains("argon2id"))
-      #expect(network.seat["bond"].decimal == 1000 && network.seat["attestationKey"].text == devnet.account("bob"))
+      #expect(network.seat["bond"].decimal == 500_500 && network.seat["attestationKey"].text == devnet.account("bob"))
 
       #expect(devnet.signal(SIGTERM, 2))
       try FileManager.default.moveItem(atPath: devnet.home(2) + "/ledger/state", toPath: devnet.folder.path("lost"))

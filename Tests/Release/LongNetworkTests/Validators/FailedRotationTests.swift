@@ -28,6 +28,20 @@ extension NetworkTests {
       network.expectNode2VotesAndSigns()
     }
 
+    @Test func `an operator key proposes from elsewhere the key that the host has prepared`() throws {
+      let network = try RotatingDevnet()
+      let devnet = network.devnet
+      defer { devnet.tearDown() }
+      try network.succeed("validator operator-key \(devnet.keyPath("bob"))")
+      let prepared = try network.succeed("validator rotate-key --no-wait").output
+      #expect(try network.succeed("validator rotate-key --no-wait").output == prepared)
+      let key = String(try #require(prepared.firstMatch(of: /rotate-key ([0-9a-f]{64}) --in-place/)).1)
+      try network.succeed("validator rotate-key \(key) --in-place --key bob", on: 0)
+      try network.approve(try #require(network.changes.first)["id"].integer)
+      try network.succeed("validator rotate-key")
+      #expect(network.seatedKey == key && network.seat["operatorKey"].text == devnet.account("bob"))
+    }
+
     @Test func `ROTATE-2: if another validator dies during the hand-over, the former key keeps the chain going`() throws
     {
       let network = try RotatingDevnet()

@@ -37,6 +37,8 @@ import Transport
     #expect(step(from: .handingOver, .idle) == .returned)
     #expect(step(from: .handingOver, .running, isStalled: true) == .returned)
     #expect(step(from: .handingOver, .idle, height: 99) == nil, "a ledger that lost blocks in a crash is no news")
+    #expect(RotationSighting.unconfirmed.step(after: RotationProgress(.handingOver, at: 100))?.stage == .returned)
+    #expect(RotationSighting.unconfirmed.step(after: RotationProgress(.inForce, at: 100)) == nil)
   }
 
   @Test func `ROTATE-3 A key that has the seat is kept, but only by the node that has run with it`() {
