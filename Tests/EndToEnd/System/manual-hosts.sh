@@ -13,6 +13,7 @@ names=(alpha beta gamma delta)
 leaders=()
 machines=()
 started=()
+venue_servers=()
 # Boots host $1, gives it its address, and remembers it.
 start_host() {
   boot "${machines[$1]}" --network-bridge="$bridge"
@@ -34,6 +35,7 @@ use_local_venues() {
   nsenter --target "$leader" --net python3 Tests/EndToEnd/Venues/venues.py --certificate none \
     --dir "$files/root/venues" >>"$log" 2>&1 &
   containers+=("$!")
+  venue_servers[$1]=$!
   until_true 30 test -e "$files/root/venues/venues.json"
   for venue in coinbase kraken bitstamp gemini deribit okx bybit; do
     sed -i "s|^\"*$venue\"* = .*|$(grep -o "\"$venue\": \"[^\"]*\"" "$files/root/venues/venues.json" | sed 's/:/ =/')|" \
@@ -53,9 +55,10 @@ install_host() {
 
 # Cuts the power of host $1. Its files stay in its folder.
 cut_power() {
-  kill -KILL "${leaders[$1]}"
-  reap "${started[$1]}"
-  unset "leaders[$1]"
+  local venues=(${venue_servers[$1]:+"${venue_servers[$1]}"})
+  kill -KILL "${leaders[$1]}" "${venues[@]}"
+  reap "${started[$1]}" "${venues[@]}"
+  unset "leaders[$1]" "venue_servers[$1]"
 }
 
 # Follows "Create a network" on hosts 0 to 3, and leaves the chain ID in `chain`. Host 0 has the keys of the roles.
