@@ -85,7 +85,8 @@ final class RevivedNetwork {
 
   private static func end(_ processes: [Process]) {
     for process in processes where process.isRunning { kill(process.processIdentifier, SIGKILL) }
-    _ = Moment.wait { !processes.contains(where: \.isRunning) }
+    // Foundation may notice the end of a child only when its siblings have ended too.
+    _ = Moment.wait { !processes.contains { Devnet.isAlive($0.processIdentifier) } }
   }
 
   func stop() {
