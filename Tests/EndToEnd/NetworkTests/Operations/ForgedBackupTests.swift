@@ -67,7 +67,7 @@ extension NetworkTests {
     private func invite(_ name: String) throws -> String {
       let invited = devnet.ask(["invite"])
       try #require(invited.code == 0, invited.summary)
-      try invited.output.write(toFile: devnet.folder.path(name), atomically: false, encoding: .utf8)
+      try invited.json["invitation"].text.write(toFile: devnet.folder.path(name), atomically: false, encoding: .utf8)
       return devnet.folder.path(name)
     }
 
