@@ -57,7 +57,7 @@ extension NetworkTests {
       expect(plain + "as_user doctor", code: 2, "sudo")
       expect(plain + "as_user validator approve 1", code: 2, "sudo")
       expect(plain + "novation validator operator-key $D/keys/bob.key", code: 0, "now votes for node0")
-      expect(plain + vote, code: 1, "give the validator's operator key with --key")
+      expect(plain + "novation validator retire", code: 1, "give the validator's operator key with --key")
     }
   }
 }

@@ -23,8 +23,8 @@ extension NetworkTests {
 
       try network.succeed("validator rotate-key --no-wait")
       try network.approve(2)
+      try #require(Moment.wait { network.seatedKey != network.formerKey }, devnet.logs())
       try network.succeed("validator rotate-key")
-      #expect(network.seatedKey != network.formerKey)
       network.expectNode2VotesAndSigns()
     }
 
@@ -38,6 +38,7 @@ extension NetworkTests {
       let key = String(try #require(prepared.firstMatch(of: /rotate-key ([0-9a-f]{64}) --in-place/)).1)
       try network.succeed("validator rotate-key \(key) --in-place --key bob", on: 0)
       try network.approve(try #require(network.changes.first)["id"].integer)
+      try #require(Moment.wait { network.seatedKey != network.formerKey }, devnet.logs())
       try network.succeed("validator rotate-key")
       #expect(network.seatedKey == key && network.seat["operatorKey"].text == devnet.account("bob"))
     }
