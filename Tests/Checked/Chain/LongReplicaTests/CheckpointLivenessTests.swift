@@ -39,6 +39,13 @@ import Wire
     #expect(isSettled)
   }
 
+  /// Runs until the first group key is in the ledger.
+  private func invitationWithGroupKey(from cluster: Cluster) throws -> TrustPoint {
+    try #require(cluster.groupKey() != nil)
+    cluster.run(for: 3 * Self.second)
+    return try #require(cluster.invitation())
+  }
+
   private func transfer(_ cluster: Cluster) -> UInt64 {
     cluster.submit(cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 5)]), to: 0)
   }
@@ -88,7 +95,7 @@ import Wire
 
   @Test func `SYNC-3: a checkpoint that the group did not sign is replaced`() throws {
     let cluster: Cluster = SuccessionTests.network()
-    let invitation = try #require(cluster.invitation())
+    let invitation = try invitationWithGroupKey(from: cluster)
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
     #expect(cluster.run(for: 300 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     outrunHistory(cluster)
@@ -126,7 +133,7 @@ import Wire
   /// Retired validators can sign with the group key, and can give their committee any later number.
   @Test func `CKPT-1: the group key does not vouch for a committee of strangers`() throws {
     let cluster: Cluster = SuccessionTests.network()
-    let earlier = try #require(cluster.invitation())
+    let earlier = try invitationWithGroupKey(from: cluster)
     var foreign = earlier
     for place in 1..<4 { foreign.validators[place].key = Cluster.key(UInt8(90 + place)) }
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
