@@ -57,11 +57,21 @@ extension NetworkTests {
         expect(devnet.run(command + [devnet.folder.path("laundered"), "--config", config]), exits: 1, "unconfirmed")
       }
       try #require(FileManager.default.fileExists(atPath: devnet.home(3) + "/ledger/state"))
-      let start = Program.runTool([try #require(Program.path), "start", "--config", config])
-      #expect(start.code != 0 && (start.output + start.error).contains(/diverge|invitation/), start.summary)
+      try expectNothingServed()
 
       expect(restore(honest), exits: 0, "vouched for by the signature")
       #expect(devnet.restart(3).code == 0 && devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
+    }
+
+    /// The true blocks do not follow from the forged state, so the node never reaches the invitation's block.
+    private func expectNothingServed() throws {
+      let start = #""$0" start --config "$1/novation.toml" > "$1/forged.log" 2>&1 & echo $! > "$1/pid""#
+      try #require(Program.runTool(["bash", "-c", start, try #require(Program.path), devnet.home(3)]).code == 0)
+      try #require(
+        Moment.wait { self.devnet.api(3).status["warnings"].list.contains { $0.text.hasPrefix("unconfirmed") } })
+      #expect(devnet.advances([0], by: 10), devnet.logs())
+      #expect(devnet.api(3).get("/v1/accounts/\(devnet.account("bob"))?consistency=local").status == 503)
+      try #require(devnet.signal(SIGTERM, 3))
     }
 
     private func invite(_ name: String) throws -> String {
