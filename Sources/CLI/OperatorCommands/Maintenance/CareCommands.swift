@@ -173,7 +173,7 @@ struct RestoreCommand: ParsableCommand {
     Terminal.output.line("restored height \(manifest.height) of \(manifest.time), state root \(manifest.stateRoot)")
     Terminal.output.line(
       voucher.map { "vouched for by \($0)" }
-        ?? "not confirmed yet: the node serves nothing until its blocks lead to the invitation's, and stops if they do not"
+        ?? "not confirmed yet: the node serves nothing until its blocks lead to the invitation's"
     )
     if let kept {
       Terminal.output.line("the old ledger is kept at \(printable(kept)); remove it once the node is healthy")
