@@ -71,7 +71,7 @@ replace_the_founders() {
     new=$((old + 4))
     name=${names[$old]}
     join "$new" "$((new - 1))"
-    decide lost-propose "$((old + 1))" "$((old + 2))" "$((old + 3))"
+    decide "lost-propose" "$((old + 1))" "$((old + 2))" "$((old + 3))"
     on "$new"
     until_true 180 has_seat 4
     cut_power "$old"
@@ -94,7 +94,7 @@ admit_a_fifth_host() {
   join $fifth "${successors[0]}"
   sign_on $fifth
   alice_has 700 >>"$log" || refuse "the fifth host does not show Alice's balance"
-  decide host-add "${successors[@]:0:3}"
+  decide "host-add" "${successors[@]:0:3}"
   on $fifth
   until_true 180 has_seat 5
 }

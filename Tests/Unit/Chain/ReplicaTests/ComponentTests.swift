@@ -114,13 +114,19 @@ private func genesisState(of cluster: Cluster) throws -> LedgerState {
     let (farHeight, hour): (Height, Instant) = (100_000, 60 * Duration64.minute)
     var schedule: CheckpointSchedule = CheckpointSchedule()
     schedule.beginCut(at: 16, now: 0)
-    // The age of the last checkpoint survives a change of committee.
-    schedule.changeCommittee()
     schedule.request(committed: farHeight, at: Duration64.second)
     #expect(!schedule.isWanted)
     schedule.request(committed: 17, at: hour)
     #expect(!schedule.isWanted)
     schedule.request(committed: farHeight, at: hour)
+    #expect(schedule.isWanted)
+  }
+
+  @Test func `CKPT-2: a former committee's checkpoint is renewed at once`() {
+    var schedule = CheckpointSchedule()
+    schedule.beginCut(at: 16, now: 0)
+    schedule.changeCommittee()
+    schedule.request(committed: 17, at: Duration64.second)
     #expect(schedule.isWanted)
   }
 }
