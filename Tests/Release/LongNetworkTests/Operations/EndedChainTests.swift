@@ -28,6 +28,8 @@ extension NetworkTests {
       let restarted = try lost.map { try start($0, of: devnet) }
       for node in 0..<4 { devnet.expectWarning(on: node, "the chain cannot go on", "node3", "Halt and resume") }
       #expect(Moment.wait { restarted[0].log.contains("the chain cannot go on") }, restarted[0].summary)
+      // The warnings about shares and the API's errors follow the node's look of once a second.
+      #expect(Moment.wait { devnet.api(3).get("/readyz").json["error"]["message"].text.contains("Halt and resume") })
       #expect(!devnet.allWarnings(3).contains { $0.contains("resumes voting") || $0.contains("repair") })
       #expect(devnet.gauge("novation_chain_ended", on: 0) == 1)
 
