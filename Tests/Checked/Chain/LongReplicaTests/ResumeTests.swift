@@ -86,8 +86,8 @@ import Wire
     }
     #expect(begun.clearing.market.delegations.tables.delegations[AccountKey(sender)]?.delegations.count == 1)
     // Every table but those of the committee and of the system is the same, byte by byte, and the proof of solvency, which
-    // counts the accounts of the new validators.
-    let changed: Set<UInt8> = [1, 2, 10, 22, 23, 24, 28, 29, 41, 47, 64, 65, 66, 67, 69, 70, 71, 72, 73]
+    // counts the accounts of the new validators. The open change takes its deadline with it.
+    let changed: Set<UInt8> = [1, 2, 10, 22, 23, 24, 28, 29, 41, 47, 64, 65, 66, 67, 69, 70, 71, 72, 73, 162]
     #expect(records(old.nodes[0].store, without: changed) == records(new.nodes[0].store, without: changed))
 
     // It runs: a new key of the group, heights that go on, and a client's next transaction.
