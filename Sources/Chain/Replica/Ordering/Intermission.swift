@@ -40,7 +40,7 @@ package struct Intermission: Sendable {
   }
 
   /// A validator votes on a block's state once it has executed it, or sends the certificate if that came first (CONS-16). Nothing
-  /// is verified, because a false claim only makes its sender's clients wait.
+  /// is verified, because a false claim can only shorten or use up a wait that the host limits.
   package mutating func hear(_ message: ConsensusMessage, from peer: ValidatorIndex) {
     let view: View
     switch message {
