@@ -94,6 +94,8 @@ public let newestProtocolVersion: ProtocolVersion = 7
   @inlinable public var makesCommitteeKeys: Bool { includes(2) }
   /// TSS-14: a phase of a key generation waits for a minimum of time, however fast blocks come.
   @inlinable public var keyGenerationHasMinimumTime: Bool { includes(7) }
+  /// REKEY-4 to REKEY-6: a set that a key has left makes a fresh group key, and the old key certifies the succession.
+  @inlinable public var retiresGroupKeys: Bool { includes(7) }
 
   // MARK: Validators
 

@@ -24,6 +24,8 @@ public struct KeysDocument: Codable, Sendable {
     /// The certificate and header of the last block that `oldKey` certified (LINK-12). Absent if the node never had
     /// that block, and before the latest 16 successions.
     public var committeeProof: HexText?
+    /// The certificate and record by which `oldKey` names `newKey` (REKEY-5). Absent if `oldKey` was lost.
+    public var certified: HexText?
   }
 
   /// A threshold key of the current validators (ASYNC-9). The member is absent while there is no such key.
