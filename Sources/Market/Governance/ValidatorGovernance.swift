@@ -63,6 +63,11 @@ public struct ValidatorGovernance: StateTables {
   /// CHANGE-2: the committee after the one change whose turn it is; nil if none waits, or one is under way.
   public var validatorsAfterNextChange: [Validator]? { changes.next(for: committee.validators)?.validators }
 
+  /// REKEY-7: whether that change is a vote for a fresh group key, which needs a hand-over although the set stays.
+  public var isNextChangeForNewGroupKey: Bool {
+    changes.next(for: committee.validators).flatMap { changes[$0.id]?.change } == .newGroupKey
+  }
+
   /// ATTEST-2
   public var attesters: Attesters { Attesters(voters: voters, keys: attestationKeys) }
 

@@ -14,7 +14,7 @@ extension FuzzTarget {
     return [
       .replace(old, by: Validator(name: "new", key: new, host: "new", port: 1)),
       .replaceKeyAndAddress(old, by: new, host: "new", port: 1), .attestationKey(new), .attestationKey(nil),
-      .timedUpgrade(TimedUpgrade(version: newestProtocolVersion + 1, time: Duration64.day)),
+      .timedUpgrade(TimedUpgrade(version: newestProtocolVersion + 1, time: Duration64.day)), .newGroupKey,
     ]
   }
 

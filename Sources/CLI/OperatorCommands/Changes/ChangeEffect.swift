@@ -32,7 +32,7 @@ struct ChangeEffect {
     case .timedUpgrade(let upgrade): return parameters.map { $0.protocolVersion >= upgrade.version }
     case .parameter(let new):
       return parameters?.parameters.first { $0.name == new.parameter.name }.map { $0.value == new.value }
-    case .market, .attestationKey: return nil
+    case .market, .attestationKey, .newGroupKey: return nil
     }
   }
 

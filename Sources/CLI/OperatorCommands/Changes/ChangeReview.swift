@@ -64,6 +64,7 @@ struct ChangeReview {
       return try await terms().objections(toSettings: values)
     case .attestationKey(let key):
       return key == nil ? Objections() : try await terms().objectionsToAttestationKey
+    case .newGroupKey: return Objections()
     // The chain refuses every value of these that cannot work.
     case .market(.underlying), .market(.payment), .market(.measure), .market(.correction): return Objections()
     }

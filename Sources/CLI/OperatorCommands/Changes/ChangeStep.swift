@@ -78,11 +78,11 @@ struct ChangeStep {
   static func proposal(
     of change: ValidatorChange, in roster: Roster, signing: OperatorSigningOptions, withImpact: Bool = false
   ) async throws -> ChangeStep {
-    if let advice = adviceBeforeVersion5(for: change), case let version = try await signing.protocolVersion(),
-      !ProtocolRules(version: version).changesValidatorsPromptly
+    if let (needed, advice) = requirement(of: change), case let version = try await signing.protocolVersion(),
+      version < needed
     {
       throw CommandFailure(
-        .failed, "this needs protocol version 5, but the network runs version \(version)",
+        .failed, "this needs protocol version \(needed), but the network runs version \(version)",
         hint: "nothing was sent; \(advice)")
     }
     var step = ChangeStep(action: .proposeChange(change), signing: signing, change: change)
@@ -109,13 +109,14 @@ struct ChangeStep {
     return step
   }
 
-  /// What to do instead on an earlier version; nil for a change that those have too.
-  private static func adviceBeforeVersion5(for change: ValidatorChange) -> String? {
+  /// The first protocol version that has a change, and what to do instead on an earlier one. Nil where there is no advice.
+  private static func requirement(of change: ValidatorChange) -> (version: ProtocolVersion, advice: String)? {
     switch change {
-    case .replace: "use `novation validator propose add`, and then `propose remove`"
+    case .replace: (5, "use `novation validator propose add`, and then `propose remove`")
     case .replaceKeyAndAddress(_, let key, _, _):
-      "rotate to the key \(key.hex) without an address, and then use `novation validator propose address`"
-    case .attestationKey: "attest with the validator's voting key"
+      (5, "rotate to the key \(key.hex) without an address, and then use `novation validator propose address`")
+    case .attestationKey: (5, "attest with the validator's voting key")
+    case .newGroupKey: (7, "upgrade the network first, with `novation validator propose upgrade`")
     default: nil
     }
   }

@@ -35,8 +35,7 @@ struct ProposalForecast: Encodable {
       future.remove(key)
       joiner = new.name
     case .replaceKey, .replaceKeyAndAddress, .address, .data, .upgrade, .timedUpgrade, .parameter, .market,
-      .operatorKey,
-      .attestationKey:
+      .operatorKey, .attestationKey, .newGroupKey:
       break
     }
     // Both forecasts are for the same validator, so that they differ only by the change.

@@ -23,8 +23,9 @@ extension ValidatorCommand {
           novation validator propose remove frankfurt1 --dry-run
         """,
       subcommands: [
-        Add.self, Replace.self, Remove.self, ReplaceKey.self, OperatorKey.self, Address.self, Data.self, Upgrade.self,
-        Parameter.self, Underlying.self, Custodian.self, ListingAuthority.self, Payment.self, RiskManager.self,
+        Add.self, Replace.self, Remove.self, ReplaceKey.self, GroupKey.self, OperatorKey.self, Address.self, Data.self,
+        Upgrade.self, Parameter.self, Underlying.self, Custodian.self, ListingAuthority.self, Payment.self,
+        RiskManager.self,
         Confirm.self, Lift.self, Correction.self,
       ])
 
@@ -111,6 +112,30 @@ extension ValidatorCommand {
         let former = try await options.keyOfLeaver(validator, in: document)
         try await options.propose(
           rotation.change(of: former, to: publicKey, in: Roster(document)), document, risk: risk)
+      }
+    }
+
+    struct GroupKey: AsyncParsableCommand {
+      static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "group-key", abstract: "Replace the group key, and keep the validators.",
+        discussion: """
+          Use it if copies of the validators' disks may be in the wrong hands. The present key certifies the new one, \
+          so clients, links and vaults follow by themselves. Any change that takes a key out of the set does the same. \
+          Each vote that is carried makes another key. Needs protocol version 7.
+
+            novation validator propose group-key --wait
+          """)
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let document = try await options.validators()
+        // An operator who comes late to a vote cannot be told from one who wants another key, and the second must get it.
+        if let last = document.outcomes?.last, last.kind == "groupKey", last.state == "inForce",
+          !document.changes.contains(where: { $0.kind == last.kind })
+        {
+          Terminal.warn("change \(last.id) replaced the group key in block \(last.height); this asks for another one")
+        }
+        try await options.propose(.newGroupKey, document)
       }
     }
 

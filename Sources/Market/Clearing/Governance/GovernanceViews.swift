@@ -22,6 +22,8 @@ extension ClearingHouse {
   public var nextValidators: [Validator]? { market.rulebook.governance.nextValidators }
   /// CHANGE-2: the committee after the one change whose turn it is; nil if none waits, or one is under way.
   public var validatorsAfterNextChange: [Validator]? { market.rulebook.governance.validatorsAfterNextChange }
+  /// REKEY-7: whether that change is a vote for a fresh group key.
+  public var isNextChangeForNewGroupKey: Bool { market.rulebook.governance.isNextChangeForNewGroupKey }
   /// CHANGE-6: what became of the latest changes of the validators, oldest first.
   public var changeOutcomes: [ChangeOutcome] { market.rulebook.governance.changes.outcomes.all }
   /// VOTE-1: when an open vote lapses; nil if it is not open, or the rules let it stay open.

@@ -96,11 +96,13 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case attestationKey(PublicKey?)
   /// UPGRADE-1: takes the place of `upgrade` from version 7 on.
   case timedUpgrade(TimedUpgrade)
+  /// REKEY-7: the same validators make a fresh group key, so that copies of their shares become worthless.
+  case newGroupKey
 
-  /// Whether it changes the validators, and so takes effect through the key schedule.
+  /// Whether it changes the validators or their group key, and so takes effect through the key schedule.
   public var isOfCommittee: Bool {
     switch self {
-    case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data: true
+    case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data, .newGroupKey: true
     case .upgrade, .timedUpgrade, .parameter, .market, .operatorKey, .attestationKey: false
     }
   }
@@ -121,7 +123,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   /// The present validator that it is about; nil for a new one.
   public var subject: PublicKey? {
     switch self {
-    case .add, .upgrade, .timedUpgrade, .parameter, .market, .operatorKey, .attestationKey: nil
+    case .add, .upgrade, .timedUpgrade, .parameter, .market, .operatorKey, .attestationKey, .newGroupKey: nil
     case .remove(let key), .replace(let key, _), .replaceKey(let key, _), .replaceKeyAndAddress(let key, _, _, _),
       .address(let key, _, _), .data(let key, _):
       key
@@ -205,6 +207,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case .timedUpgrade(let upgrade):
       writer.write(UInt8(12))
       writer.write(upgrade)
+    case .newGroupKey: writer.write(UInt8(13))
     }
   }
 
@@ -235,6 +238,9 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
       try reader.require(version: 5)
       self = .attestationKey(try reader.readOptional())
     case 12: self = .timedUpgrade(try TimedUpgrade(from: &reader))
+    case 13:
+      try reader.require(version: 7)
+      self = .newGroupKey
     default: throw reader.invalid("validator change")
     }
   }

@@ -52,7 +52,8 @@ extension [Validator] {
       guard data.isWithinBounds else { return .badTerms }
       self[place].data = data
     // It leaves them as they are.
-    case (.upgrade, _), (.timedUpgrade, _), (.parameter, _), (.market, _), (.operatorKey, _), (.attestationKey, _):
+    case (.upgrade, _), (.timedUpgrade, _), (.parameter, _), (.market, _), (.operatorKey, _), (.attestationKey, _),
+      (.newGroupKey, _):
       break
     case (_, nil): return .unknownValidator
     }

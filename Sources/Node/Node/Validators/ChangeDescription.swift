@@ -40,7 +40,7 @@ public struct ChangeDescription {
       let address = ChangeSummary.address(new.host, new.port)
       let values = [("name", new.name), ("key", new.key.hex), ("address", address)] + Self.fields(new.data)
       return values.filter { !$0.1.isEmpty }.map { ChangedValue($0, old: nil, new: $1) }
-    case .remove, .attestationKey: return []
+    case .remove, .attestationKey, .newGroupKey: return []
     case .replaceKey(let key, let new): return [ChangedValue("key", old: key.hex, new: new.hex)]
     case .replaceKeyAndAddress(let key, let new, let host, let port):
       let move = values(of: .address(key, host: host, port: port)).filter { $0.old != $0.new }

@@ -29,6 +29,7 @@ struct ChangeSummary {
       case .attestationKey(nil): ("attestationKey", "revoke the attestation key")
       case .address(let key, let host, let port): ("address", "move \(name(key)) to \(Self.address(host, port))")
       case .data(let key, _): ("data", "update the operator data of \(name(key))")
+      case .newGroupKey: ("groupKey", "replace the group key")
       case .upgrade(let upgrade): ("upgrade", "upgrade to protocol version \(upgrade.version) at block \(upgrade.from)")
       case .timedUpgrade(let upgrade):
         ("upgrade", "upgrade to protocol version \(upgrade.version) at \(ISO8601.format(upgrade.time))")

@@ -102,7 +102,7 @@ struct AnchorGuard: Sendable {
         let staying = StayingValidators(after: others, in: replica.clearing) { anchor.bonded.contains($0.hex) }
         return Self.missingQuorum(among: staying.keys, anchor)
       }
-    case .address, .data, .parameter, .market, .operatorKey, .attestationKey: return nil
+    case .address, .data, .parameter, .market, .operatorKey, .attestationKey, .newGroupKey: return nil
     }
   }
 

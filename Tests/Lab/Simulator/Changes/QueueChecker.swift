@@ -45,6 +45,7 @@ struct QueueChecker {
     case .replaceKeyAndAddress(let old, let new, let host, _): !state.isMember(old) && isAt(new, host)
     case .address(let key, let host, _): isAt(key, host)
     case .data(let key, let data): state.members.contains { $0.key == key && $0.data == data }
+    case .newGroupKey: true
     case .upgrade, .timedUpgrade, .parameter, .market, .operatorKey, .attestationKey: false
     }
   }
