@@ -40,6 +40,14 @@ public struct GenerationKey: TableKey {
   public init(from reader: inout WireReader) throws(WireError) { generation = try reader.read() }
 }
 
+/// The group key whose successor a `NextKeyRecord` names.
+public struct RetiringKey: TableKey {
+  public var key: PublicKey
+  public init(_ key: PublicKey) { self.key = key }
+  public func encode(to writer: inout WireWriter) { writer.write(key) }
+  public init(from reader: inout WireReader) throws(WireError) { key = try reader.readBytes32() }
+}
+
 /// Place of a message in the order of the chain, from the start of its key generation.
 public struct KeyMessageKey: TableKey {
   public var place: UInt32

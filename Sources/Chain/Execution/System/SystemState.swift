@@ -29,13 +29,16 @@ public struct SystemTables: StateTables {
   public var refusals: SeatRefusals = SeatRefusals()
   var silence: Table<SystemKey, SilenceRecord> = Table(id: TableID(134), limit: 1, since: 6)
   var pace: Table<SystemKey, CeremonyPace> = Table(id: TableID(164), limit: 1, since: 7)
+  public var nextKeys: Table<RetiringKey, NextKeyRecord> = Table(id: NextKeyRecord.table, since: 7)
+  public var certifiedSuccessions: Table<GenerationKey, CertifiedSuccession> = Table(
+    id: CertifiedSuccession.table, since: 7)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
       visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
       visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals), visitor.list(&silence),
-      visitor.list(&pace)
+      visitor.list(&pace), visitor.list(&nextKeys), visitor.list(&certifiedSuccessions)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
