@@ -9,6 +9,9 @@ mkdir -p "$folder"
 : >"$log"
 roots=()
 containers=()
+# Clients remember each address's chain, and every run founds another chain at the same addresses.
+export XDG_DATA_HOME=$PWD/$folder/data
+rm -rf "$XDG_DATA_HOME"
 
 skip() {
   say "${bold}skipped:${plain} $*"
