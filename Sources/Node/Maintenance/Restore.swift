@@ -149,7 +149,11 @@ extension Backup {
     do {
       try backup.verifyAccountHistory(progress)
       saved = try AccountHistoryFile(ledger: backup.directory).coverage(chain: node.genesis.chain)
-      if saved != nil, !isTrusted {
+      if saved != nil, !isTrusted, try backup.mayPredateSignatures() {
+        warnings.append(
+          "this backup's account history is taken as it is, because no signature covers it. It serves reports such as "
+            + "`novation pnl`, and never a balance or a proof")
+      } else if saved != nil, !isTrusted {
         saved = nil
         warnings.append(
           """

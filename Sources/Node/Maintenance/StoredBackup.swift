@@ -1,6 +1,7 @@
 // A finished backup, and the checks that its stores are what its manifest says.
 
 import Execution
+import Governance
 import History
 import Ledger
 import Node
@@ -76,6 +77,20 @@ struct StoredBackup {
   }
 
   // MARK: Signature
+
+  /// Every release that runs this protocol version signs its backups.
+  private static let firstSignedVersion: ProtocolVersion = 7
+
+  /// Whether its state is so old that a release without signatures may have made it. Whatever vouches for the state vouches for
+  /// this answer, so removing a later backup's signature gains nothing.
+  func mayPredateSignatures() throws -> Bool {
+    let store = try openLedger()
+    defer { store.close() }
+    guard let bytes = try store.record(table: GovernanceTable.versions, key: SingletonKey().wireBytes) else {
+      return true
+    }
+    return try WireReader.decode(VersionRecord.self, from: bytes).version < Self.firstSignedVersion
+  }
 
   func sign(_ scope: BackupSignature.Scope, with key: BackupKey, _ progress: (String) -> Void) throws {
     let signature = key.sign(

@@ -174,6 +174,18 @@ extension NetworkTests {
       try FileManager.default.removeItem(atPath: frozen.path("node0/ledger"))
       let restored = try frozen.ask(["restore", "--from", folder + "/" + older[0]] + config)
       #expect(restored["vouchedBy"].text.contains("signature"))
+      #expect(!frozen.bytes("node0/ledger/state/accounts.mdb").isEmpty)
+    }
+
+    @Test func anUnsignedBackupOfAnEarlierReleaseKeepsItsAccountHistory() throws {
+      let frozen = try FrozenRelease(6).market
+      let backup = try #require(try frozen.names(in: "backups").first { $0 != "history" })
+      try FileManager.default.removeItem(atPath: frozen.path("node0/ledger/state/accounts.mdb"))
+      let restored = try frozen.ask([
+        "restore", "--config", frozen.configuration(of: "node0"), "--from", frozen.path("backups/" + backup),
+      ])
+      #expect(restored["vouchedBy"].text == "this node's ledger")
+      #expect(!frozen.bytes("node0/ledger/state/accounts.mdb").isEmpty)
     }
 
     /// No release so far has signed its backups, so without a ledger the operator has to vouch for them.

@@ -89,6 +89,12 @@ extension NetworkTests {
       try growAndStop(by: 5)
       try expectFolder(holds: good, backup())
       #expect(run("restore", "--from", good["path"].text).code == 0 && size(accounts) > 0)
+
+      // Without its signature, the ledger vouches only for the state of a backup that must have had one.
+      try FileManager.default.removeItem(atPath: good["path"].text + "/signature")
+      try FileManager.default.removeItem(atPath: accounts)
+      let stripped = run("restore", "--from", good["path"].text)
+      #expect(stripped.code == 0 && stripped.error.contains("left out") && size(accounts) == 0, stripped.summary)
     }
 
     @Test func aDamagedBlockLeavesAnIncompleteBackupOfTheRest() throws {
