@@ -43,7 +43,19 @@ struct RequestEntry:
     payee: address
     numbers: uint256
 
-# What the guardian can change after a notice. All of it is replaced, also what stays the same.
+# A succession of group keys that the vault has followed. Before `ready_at`, a freeze rolls it back.
+struct SuccessionEntry:
+    old_key: bytes32
+    new_key: bytes32
+    ready_at: uint256
+
+# A leaky bucket. It had this level at the time `at`, and the level sinks by `daily_limit` in a day.
+struct Bucket:
+    level: uint256
+    at: uint256
+
+# What the guardian can change after a notice. All of it is replaced, also what stays the same,
+# except that a retired key leaves the network as it is.
 struct Change:
     network: proofs.Network
     daily_limit: uint256
@@ -92,10 +104,21 @@ event Paid:
     payee: indexed(address)
     amount: uint256
 
+event Followed:
+    old_key: indexed(bytes32)
+    new_key: indexed(bytes32)
+    ready_at: uint256
+
+event RolledBack:
+    group_key: indexed(bytes32)
+
 event Frozen:
     by: indexed(address)
 
 event Thawed:
+    pass
+
+event DepositsOpened:
     pass
 
 event FreezerSet:
@@ -139,11 +162,18 @@ NOTICE_PERIOD: public(immutable(uint256))
 
 network: public(proofs.Network)
 frozen: public(bool)
+takes_deposits: public(bool)
 freezers: public(HashMap[address, bool])
 successor: public(address)
 announced: public(Change)
 # When the announced change may be enacted. Zero if there is none.
 announced_for: public(uint256)
+
+# The successions that lead to the present group key, numbered from 0.
+succession_count: public(uint256)
+successions: public(HashMap[uint256, SuccessionEntry])
+# The keys that have named a successor. Each has either left office or been stolen, so this is for good.
+retired: public(HashMap[bytes32, bool])
 
 # Deposits are numbered from 1. Entry 0 stays empty.
 deposit_count: public(uint256)
@@ -157,10 +187,11 @@ requests: HashMap[uint256, RequestEntry]
 request_of: HashMap[bytes32, uint256]
 paid_total: public(uint256)
 
-# A leaky bucket. Each payment raises its level, which sinks by `daily_limit` in a day.
 daily_limit: public(uint256)
-level: uint256
-level_at: uint256
+# Each request raises this level. What is above `daily_limit` is a queue that waits for it to sink.
+drawn: Bucket
+# Each payment raises this one. It takes the place of `drawn` when the requests are voided.
+spent: Bucket
 
 
 @deploy
@@ -193,7 +224,6 @@ def __init__(
     self.frozen = True
     self.network = network
     self.daily_limit = daily_limit
-    self.level_at = block.timestamp
     for freezer: address in freezers:
         self.freezers[freezer] = True
         log FreezerSet(freezer=freezer, may_freeze=True)
@@ -210,8 +240,11 @@ def deposit(chain_id: bytes32, account: bytes32, amount: uint256) -> uint256:
     @param chain_id The network that the caller means. A vault of another network refuses the deposit.
     @return The deposit's number.
     """
-    assert not self.frozen, "frozen"
-    assert chain_id == self.network.chain_id, "another network"
+    assert self.takes_deposits, "frozen"
+    if chain_id != self.network.chain_id:
+        # A resumed network trades, and needs margin, while the notice of its chain ID is running.
+        is_announced: bool = self.announced_for != 0 and chain_id == self.announced.network.chain_id
+        assert self.frozen and is_announced, "another network"
     assert not self._is_reserved(account), "reserved account"
     assert DEPOSIT_MIN <= amount and amount <= AMOUNT_MAX, "bad amount"
 
@@ -234,7 +267,8 @@ def deposit(chain_id: bytes32, account: bytes32, amount: uint256) -> uint256:
 @external
 def request(proof: proofs.Proof) -> bytes32:
     """
-    @notice Checks a withdrawal's proof, and starts its dispute period.
+    @notice Checks a withdrawal's proof, and gives it its turn under the daily limit. It can be paid one
+            dispute period after that turn.
     @return The withdrawal's ID, for `pay`.
     """
     assert not self.frozen, "frozen"
@@ -244,9 +278,9 @@ def request(proof: proofs.Proof) -> bytes32:
     assert progress == 0, "already requested"
     assert withdrawal.source == SOURCE, "another source"
     assert withdrawal.payee not in [empty(address), self, TOKEN.address], "bad destination"
-    ready_at: uint256 = block.timestamp + DISPUTE_PERIOD
-    assert ready_at <= withdrawal.payable_until, "too late"
+    assert block.timestamp + DISPUTE_PERIOD <= withdrawal.payable_until, "too late"
     proofs.verify(self.network, proof)
+    ready_at: uint256 = self._draw(withdrawal.amount, withdrawal.payable_until)
 
     self.request_count += 1
     self.request_of[withdrawal.id] = self.request_count
@@ -285,15 +319,40 @@ def pay(id: bytes32):
     assert block.timestamp >= request.ready_at, "in dispute"
     # After this the network returns the money to the trader's account.
     assert block.timestamp <= request.payable_until, "too late"
-    level: uint256 = self._level() + request.amount
-    assert level <= self.daily_limit, "daily limit"
 
     self.request_of[id] = PAID
     self.paid_total += request.amount
-    self.level = level
-    self.level_at = block.timestamp
+    self.spent = Bucket(level=self._level(self.spent) + request.amount, at=block.timestamp)
     log Paid(id=id, number=request.number, payee=request.payee, amount=request.amount)
     assert extcall TOKEN.transfer(request.payee, request.amount), "transfer failed"
+
+
+# Group keys
+
+
+@external
+def follow(succession: proofs.Succession):
+    """
+    @notice Retires the group key for the one that it has named, at once. Waiting requests stay.
+    @dev A false key is paid nothing before a watcher could freeze, because each of its requests is
+         younger than this succession, and waits a dispute period too.
+    """
+    # A freeze has brought this key back. If anybody could go on from it, a forger could race for ever.
+    if self.retired[self.network.group_key]:
+        self._require_guardian()
+    proofs.verify_succession(self.network, succession)
+    assert succession.new_key != succession.old_key, "bad group key"
+    # An open vault never has a retired key. A frozen one passes through them when the guardian repeats successions.
+    assert self.frozen or not self.retired[succession.new_key], "retired key"
+
+    ready_at: uint256 = block.timestamp + DISPUTE_PERIOD
+    self.successions[self.succession_count] = SuccessionEntry(
+        old_key=succession.old_key, new_key=succession.new_key, ready_at=ready_at
+    )
+    self.succession_count += 1
+    self.retired[succession.old_key] = True
+    self.network.group_key = succession.new_key
+    log Followed(old_key=succession.old_key, new_key=succession.new_key, ready_at=ready_at)
 
 
 # Freezing
@@ -302,7 +361,8 @@ def pay(id: bytes32):
 @external
 def freeze():
     """
-    @notice Stops deposits and payments, and voids every request that has not been paid.
+    @notice Stops deposits and payments, voids every request that has not been paid, and rolls back
+            every succession that is still in dispute. It does all that on a frozen vault too.
     """
     assert msg.sender == GUARDIAN or self.freezers[msg.sender], "not a freezer"
     self._freeze()
@@ -312,8 +372,21 @@ def freeze():
 def thaw():
     self._require_guardian()
     assert self.successor == empty(address), "succeeded"
+    assert not self.retired[self.network.group_key], "retired key"
     self.frozen = False
+    self.takes_deposits = True
     log Thawed()
+
+
+@external
+def open_deposits():
+    """
+    @notice Lets a frozen vault take deposits until the next freeze, so that traders can add margin.
+    """
+    self._require_guardian()
+    assert self.successor == empty(address), "succeeded"
+    self.takes_deposits = True
+    log DepositsOpened()
 
 
 @external
@@ -333,6 +406,8 @@ def announce(change: Change):
     """
     self._require_guardian()
     self._require_sound(change.network, change.daily_limit)
+    if self.retired[change.network.group_key]:
+        assert change.network.chain_id == self.network.chain_id, "retired key"
     if change.successor != empty(address):
         assert change.successor.is_contract and change.successor not in [self, TOKEN.address], "bad successor"
     self.announced = change
@@ -358,14 +433,18 @@ def enact():
     change: Change = self.announced
     self._clear_announcement()
 
-    # What was proven for another network, or under another key, is no longer proven.
+    # A change of the limit alone names the key of its day. Successions may have retired that since.
+    if self.retired[change.network.group_key]:
+        change.network = self.network
     if change.network.chain_id != self.network.chain_id or change.network.group_key != self.network.group_key:
-        self.voided_count = self.request_count
-    self.network = change.network
-    # A level above a lowered limit would take more than a day to drain.
-    self.level = min(self._level(), change.daily_limit)
-    self.level_at = block.timestamp
-    self.daily_limit = change.daily_limit
+        # What was proven for another network, or under another key, is no longer proven.
+        self._void_requests(self.daily_limit)
+        self.succession_count = 0
+        self.network = change.network
+    if change.daily_limit != self.daily_limit:
+        # The turns of waiting requests were given under the old limit.
+        self._void_requests(change.daily_limit)
+        self.daily_limit = change.daily_limit
     log Enacted(change=change)
 
     if change.successor != empty(address):
@@ -386,7 +465,7 @@ def report(
     @notice All that an attester needs, from one block.
     @param first_deposit The number of the first deposit to list, which is at least 1.
     @return The summary, the next deposits, and for each ID its progress: 0 if it has no valid request,
-            the largest uint256 if it has been paid, and otherwise the end of its dispute period.
+            the largest uint256 if it has been paid, and otherwise the time from which it can be paid.
     """
     before: uint256 = min(first_deposit - 1, self.deposit_count)
     deposits: DynArray[Deposit, DEPOSITS_PER_REPORT] = []
@@ -413,7 +492,7 @@ def report(
         announced=self.announced,
         announced_for=self.announced_for,
         daily_limit=self.daily_limit,
-        allowance=self.daily_limit - self._level(),
+        allowance=self.daily_limit - min(self._level(self.drawn), self.daily_limit),
         token_balance=staticcall TOKEN.balanceOf(self),
         paid_total=self.paid_total,
         deposit_count=self.deposit_count,
@@ -477,15 +556,79 @@ def _progress(id: bytes32) -> uint256:
 
 @internal
 @view
-def _level() -> uint256:
-    drained: uint256 = (block.timestamp - self.level_at) * self.daily_limit // DAY
-    return self.level - min(drained, self.level)
+def _level(bucket: Bucket) -> uint256:
+    drained: uint256 = (block.timestamp - bucket.at) * self.daily_limit // DAY
+    return bucket.level - min(drained, bucket.level)
+
+
+@internal
+def _draw(amount: uint256, payable_until: uint256) -> uint256:
+    """
+    @notice Draws on the allowance, behind all earlier requests. With a limit of 1,000 that is used up,
+            a request of 600 waits 14.4 hours, and one of 10 that comes next waits 14.64.
+    @return When the request can be paid.
+    """
+    limit: uint256 = self.daily_limit
+    assert 0 < limit and amount <= limit, "daily limit"
+    ahead: uint256 = self._level(self.drawn)
+    ready_at: uint256 = self._turn(ahead + amount)
+    # Once there is a queue, a request joins it only if the largest could. Small ones could otherwise
+    # keep it so long that no large one fits into its payment period.
+    assert (ready_at if ahead <= limit else self._turn(ahead + limit)) <= payable_until, "daily limit"
+    self.drawn = Bucket(level=ahead + amount, at=block.timestamp)
+    return ready_at
+
+
+@internal
+@view
+def _turn(level: uint256) -> uint256:
+    """
+    @notice One dispute period after the second in which `level` will have sunk to the daily limit.
+    """
+    limit: uint256 = self.daily_limit
+    excess: uint256 = level - min(level, limit)
+    return block.timestamp + (excess * DAY + limit - 1) // limit + DISPUTE_PERIOD
+
+
+@internal
+def _void_requests(limit: uint256):
+    """
+    @notice Only payments go on counting, and for at most a day under `limit`. So a forger's requests
+            leave no queue behind, and honest ones do not draw twice.
+    """
+    self.voided_count = self.request_count
+    payments: Bucket = Bucket(level=min(self._level(self.spent), limit), at=block.timestamp)
+    self.spent = payments
+    self.drawn = payments
+
+
+@internal
+def _roll_back_successions():
+    """
+    @dev It finds the first that is in dispute by bisection, so no flood of them makes a freeze dear.
+    """
+    low: uint256 = 0
+    high: uint256 = self.succession_count
+    for _: uint256 in range(256):
+        if low == high:
+            break
+        middle: uint256 = (low + high) // 2
+        if block.timestamp < self.successions[middle].ready_at:
+            high = middle
+        else:
+            low = middle + 1
+    if low < self.succession_count:
+        self.succession_count = low
+        self.network.group_key = self.successions[low].old_key
+        log RolledBack(group_key=self.network.group_key)
 
 
 @internal
 def _freeze():
     self.frozen = True
-    self.voided_count = self.request_count
+    self.takes_deposits = False
+    self._void_requests(self.daily_limit)
+    self._roll_back_successions()
     log Frozen(by=msg.sender)
 
 

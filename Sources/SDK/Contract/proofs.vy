@@ -1,8 +1,8 @@
 # pragma version 0.4.3
 """
-@title Proofs of withdrawals
-@notice Checks that a Novation network has authorised a withdrawal, and reads its terms. README.md
-        lists the formats. This module keeps no state, and does not ask what Ethereum's time is.
+@title Proofs of withdrawals and successions
+@notice Checks that a Novation network has authorised a withdrawal, or has named its next group key.
+        README.md lists the formats. This module keeps no state, and does not ask what Ethereum's time is.
 """
 
 import blake2b
@@ -22,6 +22,18 @@ struct Proof:
     signature: bytes32[2]
     number: uint64
     record: Bytes[RECORD_BYTES]
+    path: DynArray[bytes32, PATH_LENGTH_MAX]
+
+# The same for the record in which the state names the group key that follows `old_key`. Its block's time
+# does not matter, so the header's first bytes and its hash stand for the header.
+struct Succession:
+    old_key: bytes32
+    new_key: bytes32
+    generation: uint32
+    block_position: bytes24
+    header_hash: bytes32
+    state_root: bytes32
+    signature: bytes32[2]
     path: DynArray[bytes32, PATH_LENGTH_MAX]
 
 struct Withdrawal:
@@ -55,6 +67,7 @@ PAYABLE_FROM_AT: constant(uint256) = 103
 PAYABLE_UNTIL_AT: constant(uint256) = 111
 
 WITHDRAWALS_TABLE: constant(bytes1) = 0x08
+NEXT_KEYS_TABLE: constant(bytes1) = 0xa5
 LEAF_TAG: constant(bytes1) = 0x10
 BRANCH_TAG: constant(bytes1) = 0x11
 NANOSECONDS_PER_SECOND: constant(uint256) = 10**9
@@ -87,9 +100,26 @@ def verify(network: Network, proof: Proof):
     @notice Reverts unless the network signed a state in which the withdrawal can no longer be cancelled.
     """
     self._require_authorised(proof.header, proof.record)
-    assert self._root(proof.number, proof.record, proof.path) == proof.state_root, "bad path"
-    message: bytes32 = self._signed_message(network.chain_id, proof.header, proof.state_root)
-    assert ed25519.verify(network.group_key, abi_encode(message), proof.signature), "bad signature"
+    position: bytes32 = blake2b.digest(concat(WITHDRAWALS_TABLE, self._key(proof.number)))
+    assert self._root(position, proof.record, proof.path) == proof.state_root, "bad path"
+    block_position: bytes24 = convert(slice(proof.header, 0, POSITION_BYTES), bytes24)
+    header_hash: bytes32 = self._header_hash(network.chain_id, proof.header)
+    self._require_signed(network, block_position, header_hash, proof.state_root, proof.signature)
+
+
+@internal
+@view
+def verify_succession(network: Network, succession: Succession):
+    """
+    @notice Reverts unless the network signed a state in which `new_key` follows its group key.
+    """
+    assert succession.old_key == network.group_key, "another key"
+    position: bytes32 = blake2b.digest(concat(NEXT_KEYS_TABLE, succession.old_key))
+    record: Bytes[36] = concat(succession.new_key, self._four_bytes(convert(succession.generation, uint256)))
+    assert self._root(position, record, succession.path) == succession.state_root, "bad path"
+    self._require_signed(
+        network, succession.block_position, succession.header_hash, succession.state_root, succession.signature
+    )
 
 
 @internal
@@ -108,12 +138,11 @@ def _require_authorised(header: Bytes[HEADER_BYTES_MAX], record: Bytes[RECORD_BY
 
 @internal
 @view
-def _root(number: uint64, record: Bytes[RECORD_BYTES], path: DynArray[bytes32, PATH_LENGTH_MAX]) -> bytes32:
+def _root(position: bytes32, record: Bytes[RECORD_BYTES], path: DynArray[bytes32, PATH_LENGTH_MAX]) -> bytes32:
     """
     @notice The root of a tree that has this record. The bits of its position, from the highest, say
             at each depth whether the way from the root goes left (0) or right (1).
     """
-    position: bytes32 = blake2b.digest(concat(WITHDRAWALS_TABLE, self._key(number)))
     node: bytes32 = blake2b.digest_of_pair(LEAF_TAG, position, blake2b.digest(record))
     for step: uint256 in range(len(path), bound=PATH_LENGTH_MAX):
         depth: uint256 = len(path) - 1 - step
@@ -126,21 +155,29 @@ def _root(number: uint64, record: Bytes[RECORD_BYTES], path: DynArray[bytes32, P
 
 @internal
 @view
-def _signed_message(chain_id: bytes32, header: Bytes[HEADER_BYTES_MAX], state_root: bytes32) -> bytes32:
+def _header_hash(chain_id: bytes32, header: Bytes[HEADER_BYTES_MAX]) -> bytes32:
     """
     @dev Each hash begins with a name after its length, and each part follows its own length.
     """
-    header_hash: bytes32 = blake2b.digest(
-        concat(x"12", b"novation/header/v1", self._length(32), chain_id, self._length(len(header)), header)
+    return blake2b.digest(
+        concat(x"12", b"novation/header/v1", self._four_bytes(32), chain_id, self._four_bytes(len(header)), header)
     )
-    statement: Bytes[120] = concat(chain_id, slice(header, 0, POSITION_BYTES), header_hash, state_root)
-    return blake2b.digest(concat(x"13", b"novation/final64/v1", self._length(120), statement))
+
+
+@internal
+@view
+def _require_signed(
+    network: Network, block_position: bytes24, header_hash: bytes32, state_root: bytes32, signature: bytes32[2]
+):
+    statement: Bytes[120] = concat(network.chain_id, block_position, header_hash, state_root)
+    message: bytes32 = blake2b.digest(concat(x"13", b"novation/final64/v1", self._four_bytes(120), statement))
+    assert ed25519.verify(network.group_key, abi_encode(message), signature), "bad signature"
 
 
 @internal
 @pure
-def _length(count: uint256) -> bytes4:
-    return convert(convert(endian.reversed(count, 4), uint32), bytes4)
+def _four_bytes(number: uint256) -> bytes4:
+    return convert(convert(endian.reversed(number, 4), uint32), bytes4)
 
 
 @internal

@@ -20,28 +20,28 @@ INITIAL_STATE: constant(bytes8[8]) = [
     0x510e527fade682d1, 0x9b05688c2b3e6c1f, 0x1f83d9abfb41bd6b, 0x5be0cd19137e2179,
 ]
 
-# Section 4.2.3.
-ROUND_CONSTANTS: constant(bytes8[80]) = [
-    0x428a2f98d728ae22, 0x7137449123ef65cd, 0xb5c0fbcfec4d3b2f, 0xe9b5dba58189dbbc,
-    0x3956c25bf348b538, 0x59f111f1b605d019, 0x923f82a4af194f9b, 0xab1c5ed5da6d8118,
-    0xd807aa98a3030242, 0x12835b0145706fbe, 0x243185be4ee4b28c, 0x550c7dc3d5ffb4e2,
-    0x72be5d74f27b896f, 0x80deb1fe3b1696b1, 0x9bdc06a725c71235, 0xc19bf174cf692694,
-    0xe49b69c19ef14ad2, 0xefbe4786384f25e3, 0x0fc19dc68b8cd5b5, 0x240ca1cc77ac9c65,
-    0x2de92c6f592b0275, 0x4a7484aa6ea6e483, 0x5cb0a9dcbd41fbd4, 0x76f988da831153b5,
-    0x983e5152ee66dfab, 0xa831c66d2db43210, 0xb00327c898fb213f, 0xbf597fc7beef0ee4,
-    0xc6e00bf33da88fc2, 0xd5a79147930aa725, 0x06ca6351e003826f, 0x142929670a0e6e70,
-    0x27b70a8546d22ffc, 0x2e1b21385c26c926, 0x4d2c6dfc5ac42aed, 0x53380d139d95b3df,
-    0x650a73548baf63de, 0x766a0abb3c77b2a8, 0x81c2c92e47edaee6, 0x92722c851482353b,
-    0xa2bfe8a14cf10364, 0xa81a664bbc423001, 0xc24b8b70d0f89791, 0xc76c51a30654be30,
-    0xd192e819d6ef5218, 0xd69906245565a910, 0xf40e35855771202a, 0x106aa07032bbd1b8,
-    0x19a4c116b8d2d0c8, 0x1e376c085141ab53, 0x2748774cdf8eeb99, 0x34b0bcb5e19b48a8,
-    0x391c0cb3c5c95a63, 0x4ed8aa4ae3418acb, 0x5b9cca4f7763e373, 0x682e6ff3d6b2b8a3,
-    0x748f82ee5defb2fc, 0x78a5636f43172f60, 0x84c87814a1f0ab72, 0x8cc702081a6439ec,
-    0x90befffa23631e28, 0xa4506cebde82bde9, 0xbef9a3f7b2c67915, 0xc67178f2e372532b,
-    0xca273eceea26619c, 0xd186b8c721c0c207, 0xeada7dd6cde0eb1e, 0xf57d4f7fee6ed178,
-    0x06f067aa72176fba, 0x0a637dc5a2c898a6, 0x113f9804bef90dae, 0x1b710b35131c471b,
-    0x28db77f523047d84, 0x32caab7b40c72493, 0x3c9ebe0a15c9bebc, 0x431d67c49c100d4c,
-    0x4cc5d4becb3e42b6, 0x597f299cfc657e2a, 0x5fcb6fab3ad6faec, 0x6c44198c4a475817,
+# Section 4.2.3, with the four words of each of its rows joined. That takes a quarter of the code.
+ROUND_CONSTANTS: constant(bytes32[20]) = [
+    0x428a2f98d728ae227137449123ef65cdb5c0fbcfec4d3b2fe9b5dba58189dbbc,
+    0x3956c25bf348b53859f111f1b605d019923f82a4af194f9bab1c5ed5da6d8118,
+    0xd807aa98a303024212835b0145706fbe243185be4ee4b28c550c7dc3d5ffb4e2,
+    0x72be5d74f27b896f80deb1fe3b1696b19bdc06a725c71235c19bf174cf692694,
+    0xe49b69c19ef14ad2efbe4786384f25e30fc19dc68b8cd5b5240ca1cc77ac9c65,
+    0x2de92c6f592b02754a7484aa6ea6e4835cb0a9dcbd41fbd476f988da831153b5,
+    0x983e5152ee66dfaba831c66d2db43210b00327c898fb213fbf597fc7beef0ee4,
+    0xc6e00bf33da88fc2d5a79147930aa72506ca6351e003826f142929670a0e6e70,
+    0x27b70a8546d22ffc2e1b21385c26c9264d2c6dfc5ac42aed53380d139d95b3df,
+    0x650a73548baf63de766a0abb3c77b2a881c2c92e47edaee692722c851482353b,
+    0xa2bfe8a14cf10364a81a664bbc423001c24b8b70d0f89791c76c51a30654be30,
+    0xd192e819d6ef5218d69906245565a910f40e35855771202a106aa07032bbd1b8,
+    0x19a4c116b8d2d0c81e376c085141ab532748774cdf8eeb9934b0bcb5e19b48a8,
+    0x391c0cb3c5c95a634ed8aa4ae3418acb5b9cca4f7763e373682e6ff3d6b2b8a3,
+    0x748f82ee5defb2fc78a5636f43172f6084c87814a1f0ab728cc702081a6439ec,
+    0x90befffa23631e28a4506cebde82bde9bef9a3f7b2c67915c67178f2e372532b,
+    0xca273eceea26619cd186b8c721c0c207eada7dd6cde0eb1ef57d4f7fee6ed178,
+    0x06f067aa72176fba0a637dc5a2c898a6113f9804bef90dae1b710b35131c471b,
+    0x28db77f523047d8432caab7b40c724933c9ebe0a15c9bebc431d67c49c100d4c,
+    0x4cc5d4becb3e42b6597f299cfc657e2a5fcb6fab3ad6faec6c44198c4a475817,
 ]
 
 
@@ -90,7 +90,7 @@ def _compress(state: uint256[8], chunk: uint256[4]) -> uint256[8]:
         sigmas: uint256 = unsafe_add((xx >> 1) ^ (xx >> 8) ^ (x >> 7), (yy >> 19) ^ (yy >> 61) ^ (y >> 6))
         w[t] = unsafe_add(sigmas, unsafe_add(w[unsafe_sub(t, 7)], w[unsafe_sub(t, 16)])) & WORD
 
-    k: bytes8[80] = ROUND_CONSTANTS
+    rows: bytes32[20] = ROUND_CONSTANTS
     a: uint256 = state[0]
     b: uint256 = state[1]
     c: uint256 = state[2]
@@ -103,7 +103,8 @@ def _compress(state: uint256[8], chunk: uint256[4]) -> uint256[8]:
         aa: uint256 = unsafe_mul(a, DOUBLED)
         ee: uint256 = unsafe_mul(e, DOUBLED)
         t1: uint256 = unsafe_add((ee >> 14) ^ (ee >> 18) ^ (ee >> 41), (e & f) ^ (~e & g))
-        t1 = unsafe_add(unsafe_add(t1, h), unsafe_add(convert(k[t], uint256), w[t]))
+        k: uint256 = convert(rows[t >> 2], uint256) >> unsafe_sub(192, (t & 3) << 6)
+        t1 = unsafe_add(unsafe_add(t1, h), unsafe_add(k, w[t]))
         t2: uint256 = unsafe_add((aa >> 28) ^ (aa >> 34) ^ (aa >> 39), (a & b) ^ (a & c) ^ (b & c))
         h = g
         g = f
