@@ -14,8 +14,8 @@ public import Wire
 public struct TrustPoint: Hashable, Sendable, WireCodable {
   /// A committee is trusted for this long after it was known to be in office.
   public static let lifetime: Int64 = 7 * Duration64.day
-  /// Each takes at least ten minutes to replace, so no chain comes near this.
-  private static let groupKeysMax: Int = 1 << 16
+  /// A chain that has had more group keys than this leaves out the oldest.
+  public static let groupKeysMax: Int = 1 << 16
 
   /// What a trust point says about the state after some block.
   public enum Verdict: Sendable {

@@ -1,9 +1,11 @@
 // What a node does for others who begin with a state: rule CKPT-2.
 
 import Execution
+import Ledger
 import Primitives
 import StateSync
 import Threshold
+import Wire
 
 extension Replica {
   /// CKPT-2: somebody wants a checkpoint.
@@ -51,9 +53,17 @@ extension Replica {
     effects.append(.makeCheckpoint(nil))
   }
 
+  /// REKEY-8: they come from the state, so a pruned node has them all.
+  private func certifiedSuccessions(from key: PublicKey) -> SuccessionPage? {
+    SuccessionPage(from: key, activated: system.finalKeys.successions) {
+      system.tables.certifiedSuccessions[GenerationKey($0)]
+    }
+  }
+
   mutating func loaded(
-    _ bytes: [UInt8]?, _ query: StateQuery, for peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+    _ stored: [UInt8]?, _ query: StateQuery, for peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) {
+    let bytes = SuccessionPage.key(of: query).map { certifiedSuccessions(from: $0)?.wireBytes } ?? stored
     if query == .newest { renewCheckpoint(after: bytes, at: now, into: &effects) }
     if isObserver(peer) {
       guard observerService.loadedState(bytes: bytes?.count ?? 0, for: peer) else { return }

@@ -12,7 +12,8 @@ extension Replica {
   public func trustPoint(madeAt now: Timestamp?) -> TrustPoint? {
     let hash = blocks.finalChain.first.flatMap { blocks[$0]?.header.parentHash } ?? blocks.finalTip.hash
     guard confirmation.isConfirmed, let block = blocks[hash], let root = block.executed?.stateRoot else { return nil }
-    let groupKeys = system.finalKeys.successions.map(\.succession.oldKey) + [groupKey].compactMap(\.self)
+    let retired = system.finalKeys.successions.suffix(TrustPoint.groupKeysMax - 1).map(\.succession.oldKey)
+    let groupKeys = retired + [groupKey].compactMap(\.self)
     return TrustPoint(
       chain: chain, height: block.header.height, block: hash, stateRoot: root, epoch: committee.epoch,
       validators: members, groupKeys: groupKeys, madeAt: now ?? block.header.timestamp)

@@ -46,6 +46,8 @@ extension Replica {
     if query == .newest {
       guard let trusted = syncTrust else { return }
       sync.consider(bytes, from: peer, syncContext, trusting: trusted, at: now, into: &due)
+    } else if SuccessionPage.key(of: query) != nil {
+      sync.takePage(bytes, from: peer, pin: syncTrust?.pin, into: &due)
     } else {
       sync.take(bytes, for: query, from: peer, at: now, into: &due)
       perform(&due, at: now, into: &effects)
@@ -77,7 +79,8 @@ extension Replica {
   private var syncContext: SyncContext {
     let height: Height = syncsFromLaterPeers ? max(networkHeight, laterPeers.claimedHeight) : networkHeight
     return SyncContext(
-      finalHeight: finalHeight, networkHeight: height, givers: givers, lacksState: confirmation.lacksState)
+      finalHeight: finalHeight, networkHeight: height, givers: givers, lacksState: confirmation.lacksState,
+      groupKey: confirmation.isConfirmed ? groupKey : confirmation.awaited?.groupKeys.last)
   }
 
   /// RECONF-6: anybody can claim to be a later validator, so such peers have no say while others can supply a state.

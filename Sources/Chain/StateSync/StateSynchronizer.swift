@@ -31,6 +31,8 @@ public struct StateSynchronizer {
     var asked: Set<ValidatorIndex> = []
     /// Who may still send successions with its answer to the last question.
     var askedForSuccessions: Set<ValidatorIndex> = []
+    /// Whose last page of successions was full, so that its checkpoint may be under a key that is still to come.
+    var withMoreSuccessions: Set<ValidatorIndex> = []
     /// The name of the manifest that each one has offered.
     var offered: [ValidatorIndex: Digest] = [:]
     /// Who has offered one for which nothing that this node trusts vouches.
@@ -65,7 +67,10 @@ public struct StateSynchronizer {
   /// The name of the last manifest of each peer whose voters turned out to be strangers.
   private var unvouched: [ValidatorIndex: Digest] = [:]
   private var fetch: StateFetch?
-  private var trust: SyncTrust = SyncTrust()
+  /// Nil until a peer has sent successions.
+  private var trust: SyncTrust?
+  /// Who may still send a page of certified successions. A late one counts too, since it can retire the key of a fetch.
+  private var askedForPage: Set<ValidatorIndex> = []
   /// How often the time for a state was too short though nobody alone is to blame: it is doubled each time.
   private var extensions: Int = 0
   /// CKPT-5: the host has everything, and will start this node again from it.
@@ -88,6 +93,7 @@ public struct StateSynchronizer {
   public func progress(givers: @autoclosure () -> [ValidatorIndex]) -> StateProgress? {
     if let fetch { return StateProgress(height: fetch.checkpoint.height, kept: fetch.kept, total: fetch.total) }
     guard let search else { return nil }
+    if trust?.isForked == true { return StateProgress(needsInvitation: true, hasSeenForgedSuccession: true) }
     return StateProgress(needsInvitation: search.ofOthers.count > liarsMax(among: givers()))
   }
 
@@ -105,6 +111,8 @@ public struct StateSynchronizer {
     search?.offered[neighbour] = nil
     search?.ofOthers.remove(neighbour)
     unvouched[neighbour] = nil
+    askedForPage.remove(neighbour)
+    trust?.forget(neighbour)
     fetch?.forget(neighbour)
   }
 
@@ -131,13 +139,55 @@ public struct StateSynchronizer {
   /// REKEY-3: once for each question about a checkpoint. `pin` is that of the node's trust point.
   public mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, pin: KeyPin?, now: Timestamp) {
     guard search?.askedForSuccessions.remove(peer) != nil, let pin else { return }
-    trust.follow(successions, from: pin, now: now, scheme: scheme)
+    var followed = trust(from: pin.groupKey) ?? SyncTrust(pin)
+    followed.follow(successions, now: now, scheme: scheme)
+    trust = followed
   }
+
+  /// REKEY-8: a peer's answer to a `SuccessionPage.query`. `pin` is that of the node's trust point.
+  public mutating func takePage(
+    _ bytes: [UInt8]?, from peer: ValidatorIndex, pin: KeyPin?, into effects: inout [SyncEffect]
+  ) {
+    guard askedForPage.remove(peer) != nil else { return }
+    search?.withMoreSuccessions.remove(peer)
+    guard let bytes, let pin else { return }
+    guard let page = try? WireReader.decode(SuccessionPage.self, from: bytes) else {
+      return accuse(peer, of: "successions that do not decode", into: &effects)
+    }
+    var followed = trust(from: pin.groupKey) ?? SyncTrust(pin)
+    let (formerKey, start) = (followed.key, followed.start(for: peer))
+    if !followed.follow(page, from: peer) { accuse(peer, of: "a succession with an invalid signature", into: &effects) }
+    trust = followed
+    if page.successions.count == SuccessionPage.countMax, followed.start(for: peer) != start {
+      search?.withMoreSuccessions.insert(peer)
+    }
+    guard followed.key != formerKey else { return }
+    // Whatever has been offered so far is under a key that is retired now.
+    fetch = nil
+    search?.best = nil
+    search?.offered = [:]
+    search?.ofOthers = []
+  }
+
+  /// What has been followed from this key of a trust point. A confirmed node's own point moves as it executes blocks.
+  private func trust(from key: PublicKey?) -> SyncTrust? { trust?.origin == key ? trust : nil }
 
   /// CKPT-1: the trusted group key, if it signed the checkpoint.
   private func signer(of checkpoint: Checkpoint, _ trusted: TrustPoint) -> PublicKey? {
-    guard let key = trusted.pin.map(trust.key) else { return nil }
+    let own = trusted.groupKeys.last
+    let key = if let followed = trust(from: own) { followed.key } else { own }
     return checkpoint.isSigned(by: key, chain: chain) ? key : nil
+  }
+
+  /// CKPT-1: whether the trusted committee has voted for it, and is not known to have handed over (REKEY-8).
+  private func isOfTrustedCommittee(_ checkpoint: Checkpoint, _ trusted: TrustPoint) -> Bool {
+    trust(from: trusted.groupKeys.last)?.retiredCommittee == nil && checkpoint.voters(knowing: trusted.committee) != nil
+  }
+
+  /// Whether it is from before a hand-over that this node knows of. A peer offers such a one until it has cut the next.
+  private func isOutdated(_ checkpoint: Checkpoint, _ trusted: TrustPoint) -> Bool {
+    let retired = trust(from: trusted.groupKeys.last)?.retiredCommittee
+    return checkpoint.height <= trusted.height || retired.map { checkpoint.votes.epoch <= $0 } ?? false
   }
 
   /// CKPT-1: whether its committee had left before the trusted block, and so cannot have made a later one.
@@ -173,7 +223,7 @@ public struct StateSynchronizer {
       search = nil
     }
     beginWithBest(node, at: now, into: &effects)
-    askForCheckpoints(of: node.givers, at: now, into: &effects)
+    askForCheckpoints(node, at: now, into: &effects)
   }
 
   /// CKPT-3: at most f of those who could give the next block have not said that they lack it. So whoever gives blocks
@@ -209,9 +259,8 @@ public struct StateSynchronizer {
 
   // MARK: - Which
 
-  private mutating func askForCheckpoints(
-    of givers: [ValidatorIndex], at now: Instant, into effects: inout [SyncEffect]
-  ) {
+  private mutating func askForCheckpoints(_ node: SyncContext, at now: Instant, into effects: inout [SyncEffect]) {
+    let givers = node.givers
     guard let search, searchedAt.map({ now - $0 >= Self.pause }) ?? true else { return }
     searchedAt = now
     // Who was in error may be the only one.
@@ -222,7 +271,14 @@ public struct StateSynchronizer {
     let asked = givers.filter { search.offered[$0] == nil && !distrusted.contains($0) }
     self.search?.asked = Set(asked)
     self.search?.askedForSuccessions = Set(asked)
-    for peer in asked { effects.append(.ask(peer, .newest)) }
+    for peer in asked {
+      // The answers come in this order, so the key is known before the checkpoint is judged.
+      if let own = node.groupKey {
+        askedForPage.insert(peer)
+        effects.append(.ask(peer, SuccessionPage.query(from: trust(from: own)?.start(for: peer) ?? own)))
+      }
+      effects.append(.ask(peer, .newest))
+    }
   }
 
   /// CKPT-3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is
@@ -231,7 +287,9 @@ public struct StateSynchronizer {
     _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, trusting trusted: TrustPoint, at now: Instant,
     into effects: inout [SyncEffect]
   ) {
-    guard search?.asked.remove(peer) != nil, let bytes else { return }
+    guard search?.asked.remove(peer) != nil, search?.withMoreSuccessions.contains(peer) == false, let bytes else {
+      return
+    }
     guard var checkpoint = try? WireReader.decode(Checkpoint.self, from: bytes) else {
       return accuse(peer, of: "a checkpoint that does not decode", into: &effects)
     }
@@ -242,11 +300,12 @@ public struct StateSynchronizer {
     }
     if isBetter ?? true, checkpoint.height > node.finalHeight, checkpoint.height + Checkpoint.age > node.networkHeight {
       let (trustedKey, known) = (signer(of: checkpoint, trusted), trusted.committee)
-      guard trustedKey != nil || checkpoint.voters(knowing: known) != nil, unvouched[peer] != name,
+      guard trustedKey != nil || isOfTrustedCommittee(checkpoint, trusted), unvouched[peer] != name,
         !Self.isSuperseded(checkpoint, by: trusted)
       else {
         // No fault of the peer: the group may not have signed it yet, or this node may have been away for too long.
-        if trusted.groupKeys.isEmpty || checkpoint.group != nil { search?.ofOthers.insert(peer) }
+        let isSigned = checkpoint.group != nil && (trustedKey != nil || !isOutdated(checkpoint, trusted))
+        if trusted.groupKeys.isEmpty || isSigned { search?.ofOthers.insert(peer) }
         return
       }
       search?.ofOthers.remove(peer)

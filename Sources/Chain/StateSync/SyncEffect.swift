@@ -11,12 +11,18 @@ public struct SyncContext: Sendable {
   let givers: [ValidatorIndex]
   /// The node has no state on which it could execute blocks.
   let lacksState: Bool
+  /// That of the node's trust point; nil if it has none.
+  let groupKey: PublicKey?
 
-  public init(finalHeight: Height, networkHeight: Height, givers: [ValidatorIndex], lacksState: Bool = false) {
+  public init(
+    finalHeight: Height, networkHeight: Height, givers: [ValidatorIndex], lacksState: Bool = false,
+    groupKey: PublicKey? = nil
+  ) {
     self.finalHeight = finalHeight
     self.networkHeight = networkHeight
     self.givers = givers
     self.lacksState = lacksState
+    self.groupKey = groupKey
   }
 }
 

@@ -44,12 +44,12 @@ public struct KeysDocument: Codable, Sendable {
   @Nullable public var groupKey: String?
   /// Number of times the group key has been replaced.
   public var generation: UInt32
-  /// failing means that resharings lack shares. generating and endorsing mean that the key is being replaced.
+  /// failing means that resharings lack shares. generating and endorsing mean that a lost key is being replaced.
   /// - Values: none, active, failing, generating, endorsing
   public var state: String
   /// Identity keys of the current validators, in committee order.
   public var committee: [HashText]
-  /// Oldest first.
+  /// Oldest first. With after or from, only those that were asked for.
   public var successions: [Succession]
   /// Each is absent while there is no such key.
   public var coinKey: Key?
@@ -60,11 +60,15 @@ public struct KeysDocument: Codable, Sendable {
 }
 
 extension KeysDocument {
-  public init(_ schedule: KeySchedule, coinKey: ThresholdKey?, sealingKey: ThresholdKey?, at point: ReadPoint) {
+  /// With the successions after the generation `known`.
+  public init(
+    _ schedule: KeySchedule, after known: Int = 0, coinKey: ThresholdKey?, sealingKey: ThresholdKey?,
+    at point: ReadPoint
+  ) {
     self.init(
       chainId: schedule.chain.hex, groupKey: schedule.active?.groupKey.hex, generation: schedule.generation,
       state: Self.state(of: schedule), committee: schedule.holders.keys.map(\.hex),
-      successions: schedule.successions.map { Succession($0) }, coinKey: coinKey.map { Key($0) },
+      successions: schedule.successions.dropFirst(known).map { Succession($0) }, coinKey: coinKey.map { Key($0) },
       sealingKey: sealingKey.map { Key($0) }, height: point.height, stateRoot: point.stateRoot,
       consistency: point.consistency)
   }

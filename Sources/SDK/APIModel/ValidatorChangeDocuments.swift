@@ -24,6 +24,8 @@ public enum ChangeStage: String, CaseIterable, Sendable {
   case acknowledgements
   /// The last phase: the new set proves that it holds its shares.
   case proofs
+  /// The new set has made a fresh group key, and the present one signs the succession. It can no longer fail.
+  case succession
   /// The new set makes its keys for sealed orders and elections.
   case committeeKeys
   /// A batch of sealed orders has to be opened before the hand-over.
@@ -37,7 +39,7 @@ public enum ChangeStage: String, CaseIterable, Sendable {
 public struct ChangeOutcomeDocument: Codable, Sendable, Equatable {
   public var id: UInt64
   /// The kind and the summary are those that the change had while it was pending. Unless it has lapsed, the kind is add,
-  /// remove, replace, replaceKey, address or data.
+  /// remove, replace, replaceKey, groupKey, address or data.
   public var kind: String
   public var summary: String
   /// - Values: proposal, evidence, health

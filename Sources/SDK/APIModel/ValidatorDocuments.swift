@@ -178,8 +178,8 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// A change of the set that is not in force yet.
   public struct Change: Codable, Sendable {
     public var id: UInt64
-    /// - Values: add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings,
-    ///   underlying, role, payment, measure, correction
+    /// - Values: add, remove, replace, replaceKey, groupKey, operatorKey, address, data, upgrade, parameter,
+    ///   settings, underlying, role, payment, measure, correction
     public var kind: String
     public var summary: String
     public var values: [ChangedValue]
@@ -200,8 +200,8 @@ public struct ValidatorsDocument: Codable, Sendable {
     /// count.
     public var failures: UInt32
     /// What it waits for. Before its resharing: approval, queue (another change), groupKey, block, upgrade, prices, or epoch
-    /// before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and
-    /// sealedBatch, or epoch before version 5. Others may be added.
+    /// before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: succession,
+    /// committeeKeys and sealedBatch, or epoch before version 5. Others may be added.
     public var stage: String
     /// The names of those who hold it up. A newcomer has its proposed name.
     public var awaited: [String]

@@ -86,6 +86,7 @@ USES: dict[str, str] = {
     "validator propose replace": "0 spare $BOB $NODE",
     "validator propose remove": "0",
     "validator propose replace-key": "0 bob",
+    "validator propose group-key": "",
     "validator propose operator-key": "0 bob",
     "validator propose address": "0 $NODE",
     "validator propose data": "0",

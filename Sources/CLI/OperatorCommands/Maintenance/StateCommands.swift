@@ -82,7 +82,8 @@ struct GenesisResume: ParsableCommand {
   @Option(
     help: "Configuration file of a stopped node of the former chain, whose ledger you trust.", completion: .file())
   var config: String?
-  @Option(help: "Group key of the former chain that you trust.", transform: IDArgument.read) var groupKey: String?
+  @Option(help: "The newest group key of the former chain that you know and trust.", transform: IDArgument.read)
+  var groupKey: String?
   @OptionGroup var named: NamedStateOptions
   @Option(help: "Name of the network. (default: unchanged)") var name: String?
   @Option(help: "Public key of a new custodian. (default: unchanged)") var custodian: String?

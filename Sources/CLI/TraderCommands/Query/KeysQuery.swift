@@ -9,11 +9,20 @@ import Platform
 struct KeysQuery: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "keys", abstract: "Show the group key, its replacements, and the coin and sealing keys.",
-    discussion: "The --json output is the input for `novation verify --successions`.")
+    discussion: """
+      The group key changes whenever a validator's key leaves the set, and the old key signs its successor. Only a lost \
+      key is replaced by the signatures of validators alone. The --json output is the input for \
+      `novation verify --successions`.
+      """)
 
+  @Option(help: ArgumentHelp("List only the successions after this generation.", valueName: "generation"))
+  var after: UInt32?
   @OptionGroup var query: QueryOptions
 
-  func run() async throws { try await query.show(KeysDocument.self, at: RequestPath("keys"), Self.render) }
+  func run() async throws {
+    try await query.show(
+      KeysDocument.self, at: RequestPath("keys").with("after", after.map { String($0) }), Self.render)
+  }
 
   private static func render(_ keys: KeysDocument, _ style: Style) -> String {
     var facts = Facts()
@@ -28,9 +37,10 @@ struct KeysQuery: AsyncParsableCommand {
       .init("NEW KEY"),
     ])
     for succession in keys.successions {
+      let validators = "\(succession.signatures.count) of \(succession.committee.count) validators"
       table.add([
         .init(number: succession.generation), .init(number: succession.activatedAt),
-        .init("\(succession.signatures.count) of \(succession.committee.count)"),
+        .init(succession.certified == nil ? validators : "the old key"),
         .init(HumanText.short(succession.oldKey)), .init(succession.newKey),
       ])
     }

@@ -119,7 +119,7 @@ public struct ExportedState: Sendable, WireCodable {
   public enum Anchor: Sendable {
     /// The chain's genesis: its validators certified the state. They can do so for a false one after they have left.
     case genesis(Genesis)
-    /// The group key: it signed this very state.
+    /// A group key: it signed this very state, or the key did that the state's certified successions lead to from it.
     case groupKey(PublicKey)
     /// A ledger in which a trusted node checked every block: what it holds at that height.
     case ledger(block: Digest, stateRoot: Digest)
@@ -134,6 +134,22 @@ public struct ExportedState: Sendable, WireCodable {
     guard let group, group.headerHash == block, group.stateRoot == root else { return false }
     return group.verify(chain: chain, groupKey: key)
   }
+
+  /// REKEY-8: follows the successions in the records from a trusted key, as far as each is certified and in force.
+  private func newestKey(from trusted: PublicKey) -> PublicKey {
+    var key = trusted
+    var generation: UInt32 = 1
+    while value(of: .succession(generation)) != nil {
+      let certified = value(of: .certifiedSuccession(generation)).flatMap {
+        try? WireReader.decode(CertifiedSuccession.self, from: $0)
+      }
+      if let certified, certified.oldKey == key, certified.isSigned(chain: chain) { key = certified.next.newKey }
+      generation += 1
+    }
+    return key
+  }
+
+  private func value(of name: RecordName) -> [UInt8]? { value(table: name.table, key: name.key) }
 
   /// RESUME-2: what keeps it from being the certified state of its chain, as a sentence; nil where it is.
   public func fault(anchor: Anchor, scheme: SignatureScheme) -> String? {
@@ -162,7 +178,9 @@ public struct ExportedState: Sendable, WireCodable {
       guard group != nil else {
         return "the group did not sign this state, so its key cannot vouch for it. Instead give \(Self.otherAnchors)"
       }
-      guard isSigned(by: key, root: root) else { return "the signature is invalid for this state and group key" }
+      guard isSigned(by: newestKey(from: key), root: root) else {
+        return "the signature is invalid for this state and group key"
+      }
     case .ledger(let trusted, let trustedRoot):
       guard trusted == block, trustedRoot == root else {
         return "it has another block or state at height \(height) than the trusted one"

@@ -11,34 +11,28 @@ import Wire
 
 public struct CommitteeProofs {
   private let store: LMDBStore
-  /// The heights at which generations 1, 2, ... took over.
-  private let activations: [Height]
+  private let successions: StoredSuccessions
 
-  public init(in store: LMDBStore) throws(StoreError) {
-    var activations: [Height] = []
-    try store.records(of: SystemTables().successions.id) { _, value in
-      if let activated = try? WireReader.decode(ActivatedSuccession.self, from: value) {
-        activations.append(activated.activatedAt)
-      }
-      return true
-    }
+  public init(in store: LMDBStore) {
     self.store = store
-    self.activations = activations.sorted()
+    successions = StoredSuccessions(in: store)
   }
 
   /// For the succession that introduced this generation. Nil if the ledger never held a certificate of the key before it.
   public func proof(for generation: UInt32) throws(StoreError) -> CommitteeProof? {
-    guard activations.indices.contains(Int(generation) - 1) else { return nil }
-    if let stored = try last(in: heights(before: Int(generation))) { return stored }
-    return try store.meta(Self.note(Int(generation))).flatMap { try? WireReader.decode(CommitteeProof.self, from: $0) }
+    guard generation > 0, try successions.succession(generation) != nil else { return nil }
+    if let stored = try last(in: try heights(before: generation)) { return stored }
+    return try store.meta(Self.note(generation)).flatMap { try? WireReader.decode(CommitteeProof.self, from: $0) }
   }
 
   /// Notes the proofs that pruning below `end` would take away. The present key counts too, since it may be lost already.
   public func keep(below end: Height) throws(StoreError) {
     let firstKept: Height? = try store.certificate(covering: end)?.height
+    let newest = try successions.generation(at: end)
+    let oldest = min(newest, try successions.generation(at: try store.firstHeight() ?? 0))
     var notes: [String: [UInt8]] = [:]
-    for generation in 1...(activations.count + 1) {
-      let heights: Range<Height> = heights(before: generation)
+    for generation in (oldest + 1)...(newest + 1) {
+      let heights: Range<Height> = try heights(before: generation)
       guard heights.upperBound <= firstKept ?? .max, let proof = try last(in: heights.clamped(to: 0..<end)) else {
         continue
       }
@@ -47,12 +41,12 @@ public struct CommitteeProofs {
     if !notes.isEmpty { try store.commit(LedgerCommit(meta: notes)) }
   }
 
-  private static func note(_ generation: Int) -> String { "committeeProof/\(generation)" }
+  private static func note(_ generation: UInt32) -> String { "committeeProof/\(generation)" }
 
   /// What the key before this generation may have certified.
-  private func heights(before generation: Int) -> Range<Height> {
-    let start: Height = generation > 1 ? activations[generation - 2] : 0
-    return start..<(generation <= activations.count ? activations[generation - 1] : .max)
+  private func heights(before generation: UInt32) throws(StoreError) -> Range<Height> {
+    let start: Height = try successions.succession(generation - 1)?.activatedAt ?? 0
+    return start..<max(start, try successions.succession(generation)?.activatedAt ?? .max)
   }
 
   /// Of the highest certificate in the range, found by bisection.

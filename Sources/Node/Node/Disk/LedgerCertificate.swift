@@ -16,13 +16,7 @@ public enum LedgerCertificate {
   public static func groupKey(at height: Height, in store: LMDBStore) throws -> PublicKey? {
     guard let bytes = try store.record(table: SystemTables().keys.id, key: SystemKey().wireBytes) else { return nil }
     // Read second, so that a succession committed between the two reads is among them.
-    var successions: [ActivatedSuccession] = []
-    try store.records(of: SystemTables().successions.id) { _, value in
-      if let activated = try? WireReader.decode(ActivatedSuccession.self, from: value) { successions.append(activated) }
-      return true
-    }
-    successions.sort { $0.activatedAt < $1.activatedAt }
-    return successions.groupKey(at: height)
+    return try StoredSuccessions(in: store).groupKey(at: height)
       ?? (try? WireReader.decode(KeyScheduleRecord.self, from: bytes))?.schedule.active?.groupKey
   }
 

@@ -39,7 +39,12 @@ public enum JoiningWarnings {
 
   /// CKPT-1
   static func unvouchedState(_ replica: Replica) -> String? {
-    guard replica.stateProgress?.needsInvitation == true else { return nil }
+    guard let progress = replica.stateProgress, progress.needsInvitation else { return nil }
+    guard !progress.hasSeenForgedSuccession else {
+      return
+        "a group key that this node trusted has certified two different successors, so somebody has the shares of a quorum "
+        + "of its holders and is forging a chain; \(advice)"
+    }
     return
       "the old blocks are pruned, and this node knows too few of the present validators to trust their state; \(advice)"
   }

@@ -14,7 +14,7 @@ import Wire
 /// block and committee now and then, as an invitation to itself. Confined to the host's loop.
 public final class TrustMemory: @unchecked Sendable {
   private static let checkPause: TimeAmount = .seconds(2)
-  /// The point is saved again after this long, and whenever the committee has changed.
+  /// The point is saved again after this long, and whenever the committee or the group key has changed.
   private static let renewal: Int64 = Duration64.hour
   private static let bytesMax: Int = 4 << 20
 
@@ -75,6 +75,7 @@ public final class TrustMemory: @unchecked Sendable {
     // A node that is still replaying old blocks knows nothing recent.
     guard !point.isExpired(at: host.clock.wall) else { return false }
     guard let saved else { return true }
-    return point.validators != saved.validators || point.madeAt > saved.madeAt.saturatingAdding(Self.renewal)
+    return point.validators != saved.validators || point.groupKeys.last != saved.groupKeys.last
+      || point.madeAt > saved.madeAt.saturatingAdding(Self.renewal)
   }
 }

@@ -82,7 +82,7 @@ extension Route {
     Route(.get, "/v1/validators/refusal", .operators, query: "action signer impact") {
       try await $0.api.refusal($0.request)
     },
-    Route(.get, "/v1/keys", .everyone(.read)) { try await $0.api.keys($0.request) },
+    Route(.get, "/v1/keys", .everyone(.read), query: "after from") { try await $0.api.keys($0.request) },
     Route(.get, "/v1/sealing", .everyone(.read), query: "proof") { try await $0.api.sealing($0.request) },
     Route(.get, "/v1/links", .everyone(.read)) { try await InterchainRoutes(api: $0.api).links($0.request) },
     Route(.get, "/v1/links/{id}", .everyone(.read), query: "account cursor") {

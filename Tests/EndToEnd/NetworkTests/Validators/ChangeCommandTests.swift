@@ -224,6 +224,8 @@ extension NetworkTests {
         #expect(result.code == 1 && result.error.contains("needs protocol version 5"), result.summary)
         #expect(result.error.contains(advice), result.summary)
       }
+      let early = run("propose group-key", on: devnet)
+      #expect(early.code == 1 && early.error.contains("version 7, but the network runs version 4"), early.summary)
       // The warning rests on the pace of the latest blocks, and a new chain's first ones come at once.
       let isWarned = Moment.wait {
         let far = run("propose upgrade 5 --from 1800000000 --dry-run", on: devnet)

@@ -86,8 +86,8 @@ extension NetworkTests {
         devnet.tearDown()
       }
       try retireTheFounder()
-      let groupKey = api("heir").status["groupKey"].text
-      #expect(groupKey.count == 64 && groupKey == devnet.groupKey)
+      let groupKey = devnet.groupKey
+      #expect(api("heir").get("/v1/keys").json["successions"].list.map { $0["oldKey"].text } == [groupKey])
       let (invitation, remarks) = try invite(from: "heir")
       let height = api("heir").status["storedHeight"].integer
       try devnet.grow(beyond: height, on: 0)
@@ -118,7 +118,7 @@ extension NetworkTests {
       try expectAConfiguredKeyToProtect(groupKey, invitation: invitation)
     }
 
-    /// The founder's disk signs with the true group key, so that setting must not let a node join by replay.
+    /// The founder's disk signs with a key that the true chain has had, so that setting must not let a node join by replay.
     private func expectAConfiguredKeyToProtect(_ groupKey: String, invitation: String) throws {
       initialise("keyed", ["--role", "observer", "--genesis", path("genesis.json")])
       let configuration = path("keyed/novation.toml")

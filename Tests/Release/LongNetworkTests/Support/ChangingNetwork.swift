@@ -13,6 +13,7 @@ final class ChangingNetwork {
   let devnet: Devnet
   /// Nil unless the links were asked to go through the proxy.
   let links: LinkProxy?
+  /// The first one.
   let groupKey: String
   private let identities: [String]
   private let addresses: [String]
@@ -104,16 +105,29 @@ final class ChangingNetwork {
     try #require(devnet.advances([0, node]), devnet.logs())
   }
 
-  /// Expects that these nodes vote, hold shares, and certify new blocks under the first group key.
+  /// How many changes in force have taken a key out or asked for a new group key. The state keeps 16 outcomes.
+  private var successionsDue: Int {
+    validators()["outcomes"].list.count {
+      $0["state"].text == "inForce" && ["remove", "replace", "replaceKey", "groupKey"].contains($0["kind"].text)
+    }
+  }
+
+  /// Expects that these nodes vote, hold shares, and certify new blocks under the right group key: the first one, followed by one
+  /// certified succession for each change that needs one (REKEY-4).
   func expectSigning(by nodes: [Int], location: SourceLocation = #_sourceLocation) {
     let height = devnet.api(nodes[0]).height
+    let successions = devnet.api(nodes[0]).get("/v1/keys").json["successions"].list
+    let keys = [groupKey] + successions.map { $0["newKey"].text }
+    #expect(successions.count == successionsDue && Set(keys).count == keys.count, sourceLocation: location)
+    #expect(successions.map { $0["oldKey"].text } == keys.dropLast(), sourceLocation: location)
+    #expect(successions.allSatisfy { !$0["certified"].text.isEmpty }, sourceLocation: location)
     for node in nodes {
       let isSigning = Moment.wait {
         let status = devnet.api(node).status
         return isVoting(node) && status["shares"]["own"].text == "held" && status["certifiedHeight"].integer > height
       }
       #expect(isSigning, "node\(node)\n\(devnet.logs())", sourceLocation: location)
-      #expect(devnet.api(node).status["groupKey"].text == groupKey, sourceLocation: location)
+      #expect(devnet.api(node).status["groupKey"].text == keys.last, sourceLocation: location)
     }
     #expect(devnet.agrees(nodes), devnet.logs(), sourceLocation: location)
   }

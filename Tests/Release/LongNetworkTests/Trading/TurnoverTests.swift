@@ -77,6 +77,7 @@ extension NetworkTests {
       #expect(Moment.wait { devnet.api(0).status["validators"].integer == 7 }, devnet.logs())
       #expect(Moment.wait { new.allSatisfy { api($0).status["role"].text == "validator" } }, devnet.logs())
       let grown = Moment.now
+      #expect(devnet.groupKey == groupKey, "an addition keeps the group key")
 
       for node in 1...3 {
         try decide(["remove", "node\(node)"], change: node + 3, approvers: node == 1 ? new + [1] : new)
@@ -90,8 +91,9 @@ extension NetworkTests {
       let (acknowledged, refusals) = load.stop()
       #expect(acknowledged.count > 50 && refusals.isEmpty, "\(refusals.prefix(5))")
       for node in [0, 5] { #expect(api(node).lost(of: acknowledged).isEmpty) }
-      // One group key throughout, and those who left follow.
-      for node in 0...6 { #expect(api(node).status["groupKey"].text == groupKey) }
+      // Each removal has brought a new group key, and those who left follow.
+      #expect(devnet.groupKey != groupKey && devnet.api(0).status["groupKeyGeneration"].integer == 3)
+      #expect(Moment.wait { (0...6).allSatisfy { api($0).status["groupKey"].text == devnet.groupKey } }, devnet.logs())
       #expect(Moment.wait { (1...3).allSatisfy { api($0).status["role"].text == "observer" } })
       let gap = devnet.api(0).longestGap(from: first)
       print(

@@ -13,7 +13,7 @@ extension NetworkTests {
   @Suite(.serialized) struct ReplacementCrashTests {
     enum Victim: CaseIterable { case leaver, stayer, newcomer }
 
-    private static let stages = ["keys", "dealings", "acknowledgements", "proofs", "committeeKeys"]
+    private static let stages = ["keys", "dealings", "acknowledgements", "proofs", "succession", "committeeKeys"]
 
     /// Nodes 3 and 4 take turns in one seat. The links are slow enough for every stage to be seen.
     @Test(arguments: Victim.allCases) func oneNodeIsKilledAtEachStage(_ victim: Victim) throws {

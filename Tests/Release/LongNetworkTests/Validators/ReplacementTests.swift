@@ -35,13 +35,66 @@ extension NetworkTests {
       network.expectSigning(by: [0, 2, 4])
     }
 
-    @Test func aDeadValidatorOfFourIsReplaced() throws {
+    /// The dead one leaves, or it stays while another one leaves.
+    @Test(arguments: [3, 2]) func aValidatorOfFourIsReplacedUnderLoadWhileOneIsDead(leaver: Int) throws {
       let network = try ChangingNetwork()
-      try #require(network.devnet.signal(SIGKILL, 3))
-      let id = try network.decide(["replace", "node3"] + network.candidate(4))
+      let devnet = network.devnet
+      let future = try devnet.future()
+      try #require(devnet.signal(SIGKILL, 3))
+      let load = Load(
+        devnet, clients: [("maker1", 0), ("bob", 1)], instrument: future.name, price: future.low, pause: 0.1)
+      try #require(Moment.wait { load.count > 5 }, devnet.logs())
+      let id = try network.decide(["replace", "node\(leaver)"] + network.candidate(4))
       #expect(try network.outcome(of: id)["state"].text == "inForce")
-      #expect(network.members == [0, 1, 2, 4])
-      network.expectSigning(by: [0, 1, 2, 4])
+      let before = load.count
+      #expect(Moment.wait { load.count > before + 5 }, devnet.logs())
+      let (acknowledged, refusals) = load.stop()
+      #expect(refusals.isEmpty, "\(refusals.prefix(5))")
+      #expect(network.members == [0, 1, 2, 3, 4].filter { $0 != leaver })
+      network.expectSigning(by: network.members.filter { $0 != 3 })
+      #expect(devnet.api(4).lost(of: acknowledged).isEmpty)
+    }
+
+    @Test func `REKEY-4: a replacement whose newcomer never starts leaves the set and the group key`() throws {
+      let network = try ChangingNetwork(["--epoch-blocks", "200"])
+      let id = try network.prepare(["replace", "node3"] + network.candidate(4))
+      try #require(network.devnet.signal(SIGKILL, 4))
+      try network.vote(["approve", String(id), "--unseen", "--unsafe"], by: 2)
+      let dropped = try network.outcome(of: id)
+      #expect(dropped["state"].text == "dropped" && dropped["reason"].text == "absent", "\(dropped.rendered)")
+      #expect(network.members == [0, 1, 2, 3] && network.devnet.groupKey == network.groupKey)
+      network.expectSigning(by: [0, 1, 2, 3])
+    }
+
+    /// The validator replays the blocks. An invitation of the first key then leads a new node to a pruned network's state.
+    @Test func `REKEY-8: a validator that was away and an old invitation outlast several successions`() throws {
+      let network = try ChangingNetwork(["--epoch-blocks", "200"] + Devnet.lively)
+      let devnet = network.devnet
+      try #require(devnet.advances([0]))
+      let invitation = devnet.run(["invite", "--socket", devnet.socket(0)]).output
+      try #require(devnet.signal(SIGTERM, 3))
+      for proposal in [["group-key"], ["group-key"], ["replace", "node2"] + network.candidate(4)] {
+        #expect(try network.outcome(of: try network.decide(proposal))["state"].text == "inForce")
+      }
+      try network.restart(3)
+      network.expectSigning(by: [0, 1, 3, 4])
+
+      try #require(devnet.signal(SIGTERM, 2))
+      for node in network.members {
+        try #require(devnet.signal(SIGTERM, node))
+        try devnet.configure(node, "history = \"full\"", "history = \"pruned\"")
+        try devnet.configure(node, "keep_blocks = 1000000", "keep_blocks = 100")
+        try network.restart(node)
+      }
+      let goal = devnet.api(0).height + 200
+      for node in network.members { try devnet.grow(beyond: goal, on: node) }
+      let home = devnet.folder.path("invited")
+      let options = ["--role", "observer", "--unencrypted", "--listen", "127.0.0.1:\(Socket.freePort())"]
+      try #require(devnet.run(["init", "--home", home, "--join", "-"] + options, input: invitation).code == 0)
+      let invited = try ForegroundNode(home + "/novation.toml", log: home + "/log")
+      let api = API(socket: home + "/novation.sock")
+      #expect(Moment.wait { api.status["certifiedHeight"].integer > goal }, invited.summary)
+      #expect(api.status["groupKey"].text == devnet.groupKey && invited.log.contains("state sync downloaded the state"))
     }
 
     @Test func aKeyWhoseNodeNeverRunsSinksNoOtherChange() throws {

@@ -92,9 +92,13 @@ extension NetworkTests {
         }
       }
       #expect(Moment.wait { api("node0").status["underlyings"][0]["fedValidators"].integer == 4 }, logs())
-      // One group key throughout, and everybody has one state.
+      // The replacement, the retirement and the rotation have each brought a new group key, and everybody has one state.
+      let successions = api("node0").get("/v1/keys").json["successions"].list
+      #expect(successions.count == 3 && successions.first?["oldKey"].text == groupKey)
       let present = ["node0", "node4", "node5", rotatedHome]
-      for name in present + ["node1", "node2", "node3"] { #expect(api(name).status["groupKey"].text == groupKey) }
+      for name in present + ["node1", "node2", "node3"] {
+        #expect(Moment.wait { api(name).status["groupKey"].text == successions.last?["newKey"].text }, logs())
+      }
       let certified = api("node0").status["certifiedHeight"].integer
       #expect(Moment.wait { api("node0").status["certifiedHeight"].integer > certified }, logs())
       let height = present.map { api($0).status["storedHeight"].integer }.min() ?? 0

@@ -114,6 +114,29 @@ import Wire
     #expect(chamber.keys == Array(chamber.validators.prefix(4)))
   }
 
+  @Test func `REKEY-7: a vote for a group key takes its turn among the changes, and keeps the set`() {
+    let chamber = Chamber()
+    chamber.agree(.add(newcomer), 1)
+    chamber.agree(.newGroupKey, 2)
+    #expect(!chamber.house.isNextChangeForNewGroupKey)
+    chamber.enact()
+    let members = chamber.house.validators
+    #expect(chamber.house.isNextChangeForNewGroupKey && chamber.house.validatorsAfterNextChange == members)
+    chamber.block([.scheduleNext])
+    chamber.block([.failAttempt(.tooFewDealings)])
+    #expect(chamber.outcome(2) == .retrying(.tooFewDealings) && chamber.house.isNextChangeForNewGroupKey)
+    chamber.enact()
+    #expect(chamber.outcome(2) == .inForce && chamber.house.validators == members)
+    #expect(!chamber.house.isNextChangeForNewGroupKey)
+  }
+
+  @Test func `REKEY-7: version 6 cannot decode a vote for a group key`() {
+    let error = #expect(throws: WireError.self) {
+      try WireReader.decode(ValidatorChange.self, from: ValidatorChange.newGroupKey.wireBytes, rules: .init(version: 6))
+    }
+    #expect(error?.reason == .needsVersion(7))
+  }
+
   @Test func `CHANGE-1 ATTEST-1: version 4 cannot decode the new kinds of change`() {
     let changes: [ValidatorChange] = [
       .replace(key(1), by: newcomer), .replaceKeyAndAddress(key(1), by: key(2), host: "h", port: 1),

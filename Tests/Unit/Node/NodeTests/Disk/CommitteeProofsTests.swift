@@ -18,6 +18,8 @@ import Wire
 
   deinit { try? FileManager.default.removeItem(atPath: directory) }
 
+  private func key(_ generation: UInt32) -> PublicKey { PublicKey(words: (0, 0, 1, UInt64(generation))) }
+
   /// The store checks no signatures.
   private func commit(_ height: Height, isCertified: Bool, activates generation: UInt32?) -> LedgerCommit {
     let hash = Digest(words: (0, 0, 0, height))
@@ -33,7 +35,8 @@ import Wire
     let certificate = StoredCertificate(height: height, bytes: GroupCertificate(statement, signature: .zero).wireBytes)
     var commit = LedgerCommit(blocks: [block], certificates: isCertified ? [certificate] : [])
     if let generation {
-      let succession = KeySuccession(generation: generation, oldKey: .zero, newKey: .zero, height: 0, committee: [])
+      let succession = KeySuccession(
+        generation: generation, oldKey: key(generation - 1), newKey: key(generation), height: 0, committee: [])
       let value = ActivatedSuccession(succession, activatedAt: height).wireBytes
       commit.changes = [
         RecordChange(table: SystemTables().successions.id, key: GenerationKey(generation).wireBytes, value: value)
@@ -55,7 +58,23 @@ import Wire
         holds: LedgerWriter.Holds(countEnd: isPruned && height.isMultiple(of: 50) ? height : nil))
     }
     #expect((try #require(try store.firstHeight()) > 330) == isPruned)
-    let proofs = try CommitteeProofs(in: store)
+    let proofs = CommitteeProofs(in: store)
     #expect(try (0...4).map { try proofs.proof(for: $0)?.header.height } == [nil, 17, 308, nil, nil])
+  }
+
+  @Test func `REKEY-8: the key of every height is found among hundreds of successions`() throws {
+    let store = try LMDBStore(path: directory, chain: .zero, maximumMapSize: 1 << 30)
+    var all = LedgerCommit(changes: [
+      RecordChange(table: SystemTables().keys.id, key: SystemKey().wireBytes, value: [0])
+    ])
+    for height in Height(1)...905 {
+      let one = commit(height, isCertified: false, activates: height.isMultiple(of: 3) ? UInt32(height / 3) : nil)
+      all.blocks += one.blocks
+      all.changes += one.changes
+    }
+    try store.commit(all)
+    for height in Height(0)...905 {
+      #expect(try LedgerCertificate.groupKey(at: height, in: store) == key(UInt32(height / 3)))
+    }
   }
 }
