@@ -1064,6 +1064,20 @@ paths:
       tags: [reads]
       summary: "The group key, the successions by which it replaced earlier keys, and the coin and sealing keys"
       parameters:
+        - name: after
+          in: query
+          required: false
+          description: "List only the successions with a higher generation."
+          schema:
+            type: integer
+            minimum: 0
+            maximum: 4294967295
+        - name: from
+          in: query
+          required: false
+          description: "List only the successions since this group key. A key that the chain never had leaves none out."
+          schema:
+            $ref: "#/components/schemas/Hash"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
