@@ -1,9 +1,11 @@
 // The decoders of key replacement, and what a node or a light client does first with each value.
 
 import Execution
+import Ledger
 import Primitives
 import Replica
 import Sodium
+import StateSync
 import Threshold
 import Wire
 
@@ -18,6 +20,15 @@ extension FuzzTarget {
       KeySuccession.Endorsement(validator: UInt16($0), signature: Signer.standIn(Market.validators[$0]).sign(message))
     }
     return succession
+  }
+
+  private static var unsignedSuccession: CertifiedSuccession {
+    let statement = CertificateStatement(
+      chain: Market.chain, epoch: 0, view: 8, height: 8, headerHash: .zero, stateRoot: .zero)
+    return CertifiedSuccession(
+      oldKey: succession.oldKey, next: NextKeyRecord(newKey: succession.newKey, generation: 1),
+      certificate: GroupCertificate(statement, signature: .zero),
+      path: StateTree().proof(table: NextKeyRecord.table, key: succession.oldKey.bytes))
   }
 
   /// A supplement in each stage of a replacement.
@@ -40,6 +51,14 @@ extension FuzzTarget {
       precondition(SuccessionVote(entry: vote.entry) == vote && KeyMessageEnvelope.decode(vote.entry) == nil)
     },
     decoder("successions-message", { [PeerMessage.successions([succession])] }),
+    decoder("succession-page", { [SuccessionPage([unsignedSuccession])] }) { page in
+      let pin = KeyPin(
+        chain: Market.chain, groupKey: succession.oldKey, committee: KeyCommittee(Market.validators), height: 1, time: 0
+      )
+      var trust = SyncTrust(pin)
+      _ = trust.follow(page, from: 0)
+      precondition(trust.key == succession.oldKey, "a key that nobody certified")
+    },
     decoder("key-supplement", { supplements }) { supplement in
       var schedule: KeySchedule = KeySchedule(
         chain: Market.chain, committee: KeyCommittee(Market.validators), settings: KeyScheduleSettings(),
