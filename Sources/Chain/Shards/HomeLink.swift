@@ -62,12 +62,15 @@ extension HomeLink {
     case .records(let records): try receive(records, pin: &pin, house: &house)
     case .succession(let succession):
       house.charge(signatures: succession.endorsements.count)
-      try pin.follow(succession, now: house.time, scheme: context.scheme)
+      try pin.follow(succession, now: house.time, scheme: context.scheme, under: house.rules)
     case .catchUp(let succession, let proof):
       guard house.rules.provesMissedCommittees else { throw Rejection(.malformed) }
       house.charge(signatures: succession.endorsements.count + 1)
       pin.catchUp(with: succession, by: proof, now: house.time)
-      try pin.follow(succession, now: house.time, scheme: context.scheme)
+      try pin.follow(succession, now: house.time, scheme: context.scheme, under: house.rules)
+    case .follow(let succession):
+      guard house.rules.retiresGroupKeys else { throw Rejection(.malformed) }
+      try pin.follow(succession)
     }
     if pin != self.pin { pins.put(pin, for: SingletonKey()) }
   }

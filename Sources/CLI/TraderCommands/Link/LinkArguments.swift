@@ -96,6 +96,10 @@ struct LinkSigner {
   var api: NodeAPI { options.socket.api }
   var timeout: Duration { options.timeout.timeout.duration }
 
+  func rules() async throws -> ProtocolRules {
+    ProtocolRules(version: try await api.progress(timeout: timeout).protocolVersion)
+  }
+
   func account(named name: String) throws -> AccountID { try KeyLocator(socket: options.socket.socket).account(name) }
 
   /// The link with the time of the block at which it was read.

@@ -105,8 +105,8 @@ extension LinkCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "rekey", abstract: "Prove to a link that the peer has replaced its group key.",
       discussion: """
-        A running relayer does this by itself. The link's allowances on this network fall to zero, until its sponsor \
-        confirms the new key with `novation link limit --peer`.
+        A running relayer does this by itself. Each run proves one replacement. Before protocol version 7 the link's \
+        allowances then fall to zero, until its sponsor confirms the new key with `novation link limit --peer`.
         """)
     @OptionGroup var link: LinkArgument
     @Option(help: ArgumentHelp("Socket or URL of a node of the peer.", valueName: "node")) var from: NodeArgument
@@ -123,32 +123,40 @@ extension LinkCommand {
       guard peer.groupKey != record.pin.groupKey else {
         throw CommandFailure(.failed, "the link already has the peer's present key")
       }
-      let values: [[UInt8]?] = try await source.records(record.pin.successionNames, timeout: signer.timeout).values
-      guard var plan = SuccessionPlan(for: record.pin, among: values, at: time) else {
-        throw CommandFailure(.failed, "the peer has no succession of key \(record.pin.groupKey.hex)")
-      }
-      let succession: KeySuccession = plan.succession
-      var action: LinkAction = .rekey(id, succession)
-      if let generation = plan.wantedProof,
+      let rules = try await signer.rules()
+      var plan = SuccessionPlan(for: record.pin, under: rules, at: time)
+      while let names = plan.wanted { plan.receive(try await source.records(names, timeout: signer.timeout).values) }
+      if let generation = plan.wantedProof, rules.provesMissedCommittees,
         let proof = try await source.committeeProof(generation, timeout: signer.timeout)
       {
         plan.receive(proof)
-        if plan.obstacle == nil { action = .catchUp(id, succession, proof) }
+      }
+      let outcome = RelayRound.Outcome(plan.outcome, link: id)
+      guard case .submit(let action) = outcome, let newKey = plan.outcome.newKey else {
+        throw Self.failure(of: outcome, pin: record.pin, rules: rules)
       }
       var facts: Facts = Facts()
-      facts.add("peer key", succession.newKey.hex)
-      facts.add("note", "the allowances are zero until the sponsor raises them")
+      facts.add("peer key", newKey.hex)
+      if !rules.retiresGroupKeys { facts.add("note", "the allowances are zero until the sponsor raises them") }
       try await signer.report(
-        try await signer.submit(action),
-        members: ["link": id.hex, "groupKey": succession.newKey.hex], facts: facts
-      ) { code in
-        switch code {
-        case .stalePin: "the link cannot follow any more; end its packets with `novation link concede`"
-        case .badSuccession: "the link has missed a committee; give --from a node that saw the old key's last block"
-        case .malformed: "following a missed committee needs protocol version 3 on this network"
-        default: nil
-        }
+        try await signer.submit(action), members: ["link": id.hex, "groupKey": newKey.hex], facts: facts)
+    }
+
+    private static func failure(of outcome: RelayRound.Outcome, pin: PeerPin, rules: ProtocolRules) -> CommandFailure {
+      guard case .blocked(let code) = outcome, code != .wrongPeer else {
+        return CommandFailure(
+          .failed, "the peer has no succession of key \(pin.groupKey.hex)",
+          hint: "if that node is up to date, the link trusts a forged key, and its sponsor should halt it")
       }
+      let hint =
+        if !rules.provesMissedCommittees {
+          "following a missed committee needs protocol version 3 on this network"
+        } else if code == .stalePin {
+          "the link cannot follow any more; end its packets with `novation link concede`"
+        } else {
+          "the link has missed a committee; give --from a node that saw the old key's last block"
+        }
+      return CommandFailure(.failed, "\(code.name): \(code.message)", hint: hint)
     }
   }
 

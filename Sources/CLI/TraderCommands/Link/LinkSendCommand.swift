@@ -130,7 +130,10 @@ extension LinkCommand {
       switch code {
       case .wrongPeer:
         return peer.chain == link.peer.chain
-          ? "this link trusts another group key of that network: \(link.pin.groupKey.hex)"
+          ? """
+          this link trusts another group key of that network: \(link.pin.groupKey.hex). If the network has just \
+          replaced that key, a relayer must first prove it
+          """
           : "this link leads to chain \(link.peer.chain.hex); see `novation link list`"
       case .linkNotReady where link.state == .open:
         return "earlier packets have had no answer for two minutes; run `novation link relay`, which says why"

@@ -41,7 +41,8 @@ extension LinkCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "open", abstract: "Open your side of a link, as its sponsor.",
       discussion: """
-        Run it on both networks, each time naming the other. Both must print the same link ID. The link account \
+        Run it on both networks, each time naming the other. Both must print the same link ID, which depends on both \
+        group keys. Give --as, so that a key which changes meanwhile makes no difference. The link account \
         pays what arrives here, so fund it. Your main account pays the opening fee of at least 1,000 USD, which is \
         never returned; `novation link list --json` shows it.
 
@@ -49,6 +50,12 @@ extension LinkCommand {
         """)
     @Option(help: ArgumentHelp("The other network; see `novation link identity`.", valueName: "chain:key"))
     var peer: NetworkIdentity
+    @Option(
+      name: .customLong("as"),
+      help: ArgumentHelp(
+        "This network, as --peer names it on the other one. (default: with its present group key)",
+        valueName: "chain:key"))
+    var named: NetworkIdentity?
     @Option(help: "Number of your sub-account that becomes the link account.") var subaccount: UInt8
     @Option(help: "Address of the link account on the other network. (default: the same as here)")
     var peerAccount: String?
@@ -75,7 +82,17 @@ extension LinkCommand {
 
     func run() async throws {
       let signer: LinkSigner = try await LinkSigner(key, submit)
-      let here: NetworkIdentity = try await NetworkIdentity(of: signer.api, timeout: signer.timeout)
+      let present = try await NetworkIdentity(of: signer.api, timeout: signer.timeout)
+      let here = named ?? present
+      guard here.chain == present.chain else {
+        throw CommandFailure(.failed, "--as names another network", hint: "this one is \(present)")
+      }
+      let namesOwnKey = try await signer.rules().retiresGroupKeys
+      guard namesOwnKey || here == present else {
+        throw CommandFailure(
+          .failed, "before protocol version 7, a link opens only under the present group key",
+          hint: "open both sides with \(present)")
+      }
       guard peer.chain != here.chain else {
         throw CommandFailure(.failed, "--peer names this network", hint: "give the identity of the other one")
       }
@@ -93,12 +110,15 @@ extension LinkCommand {
       facts.add("link account", account.hex)
       facts.add("opening fee", LinkView.usd(fee))
       facts.add("note", "it carries packets once both sides are open and a relayer has connected them")
-      try await signer.report(
-        try await signer.submit(
-          .open(account: account, peer: other, terms: terms.applied(to: LinkTerms(outbound: 0, inbound: 0)))),
-        members: ["link": id.hex], facts: facts
-      ) { code in
+      facts.add("other side", "--peer \(here) --as \(peer)")
+      let wanted = terms.applied(to: LinkTerms(outbound: 0, inbound: 0))
+      let action: LinkAction =
+        namesOwnKey
+        ? .openAs(groupKey: here.groupKey, account: account, peer: other, terms: wanted)
+        : .open(account: account, peer: other, terms: wanted)
+      try await signer.report(try await signer.submit(action), members: ["link": id.hex], facts: facts) { code in
         switch code {
+        case .wrongPeer: "this network has never had the group key that --as names"
         case .unknownAccount: "open the link account first: `novation account sub open \(subaccount)`"
         case .alreadyExists: "it is link \(id.hex)"
         case .badAmount, .insufficientMargin: "your main account needs \(LinkView.usd(fee)) of free cash for the fee"
@@ -119,7 +139,7 @@ extension LinkCommand {
     @OptionGroup var terms: LinkTermsOptions
     @Option(
       help: ArgumentHelp(
-        "Confirms the peer's group key. A raise needs it if that key has been replaced.", valueName: "chain:key"))
+        "Confirms the peer's new group key, which a raise needs before protocol version 7.", valueName: "chain:key"))
     var peer: NetworkIdentity?
     @OptionGroup var signing: OwnerSigningOptions
 

@@ -181,8 +181,13 @@ extension ShardCommand {
       let anchor: Anchor = try await Anchor(signing.submit.socket, timeout: signing.duration)
       if let fault: String = shard.fault(asShardOf: anchor.genesis, groupKey: anchor.groupKey, version: anchor.version)
       {
-        throw CommandFailure(
-          .failed, "\(file) is not a shard of this network: \(fault)", hint: "create it with `novation shard genesis`")
+        // A shard would replay as valid whatever the holders of a retired key forge, so it must begin with the present one.
+        let named = shard.market.anchor
+        let hint =
+          named?.chain == anchor.genesis.chain && named?.groupKey != anchor.groupKey
+          ? "if the anchor has replaced its key, put the new one into the file's anchor.groupKey, and register it again"
+          : "create it with `novation shard genesis`"
+        throw CommandFailure(.failed, "\(file) is not a shard of this network: \(fault)", hint: hint)
       }
       return (anchor, shard)
     }

@@ -1,4 +1,4 @@
-// LINK-11: a light client of another network that lives in replicated state. `KeyPin` makes the decisions (REKEY-3).
+// LINK-11: a light client of another network that lives in replicated state. `KeyPin` makes the decisions (REKEY-3, REKEY-6).
 
 public import ClearingModel
 import Consensus
@@ -21,7 +21,7 @@ public struct PeerPin: TableRecord, Hashable {
   /// Of `groupKey`, or 0 until the pin has followed a succession.
   public private(set) var generation: UInt32 = 0
 
-  /// A pin without a committee. It verifies records, but follows no succession before its first `refresh`.
+  /// A pin without a committee. It verifies records, but follows only certified successions before its first `refresh`.
   public init(chain: Digest, groupKey: PublicKey) {
     pin = KeyPin(chain: chain, groupKey: groupKey, committee: Self.committee(of: []), height: 0, time: 0)
   }
@@ -30,16 +30,23 @@ public struct PeerPin: TableRecord, Hashable {
   public var groupKey: PublicKey { pin.groupKey }
   /// Oldest first.
   public var retiredKeys: [PublicKey] { pin.retiredKeys }
-  /// Identity keys; empty before the first `refresh`.
+  /// Identity keys; empty before the first `refresh`, and from a succession to the next one (LINK-14).
   public var committee: [PublicKey] { pin.committee.keys }
   /// Of the pinned block.
   public var height: Height { pin.height }
   public var time: Timestamp { pin.time }
 
-  /// Whether the pin would still follow a succession.
-  public func isFresh(at now: Timestamp) -> Bool { !committee.isEmpty && now < time.saturatingAdding(KeyPin.lifetime) }
+  /// Whether a block of the peer has been proven within the last day. A succession drops the committee but keeps that time, so
+  /// senders need not wait for the next refresh.
+  public func isFresh(at now: Timestamp) -> Bool {
+    let hasBeenRefreshed = !committee.isEmpty || !retiredKeys.isEmpty
+    return hasBeenRefreshed && now < time.saturatingAdding(KeyPin.lifetime)
+  }
 
   public func verify(_ records: CertifiedRecords) throws(Rejection) {
+    if Mutant.has(.retiredPeerKeyTrusted), let retired = retiredSigner(of: records.certificate) {
+      return try records.verify(chain: chain, groupKey: retired)
+    }
     try records.verify(chain: chain, groupKey: groupKey)
   }
 
@@ -67,23 +74,53 @@ public struct PeerPin: TableRecord, Hashable {
     if pin.catchUp(with: succession, by: proof, now: now) { epoch = proof.header.epoch }
   }
 
-  /// Replaces the group key. Throws `alreadyRelayed`, `stalePin` or `badSuccession`, and has then changed nothing.
-  public mutating func follow(_ succession: KeySuccession, now: Timestamp, scheme: SignatureScheme) throws(Rejection) {
-    guard succession.newKey != groupKey, !retiredKeys.contains(succession.newKey) else {
-      throw Rejection(.alreadyRelayed)
+  /// LINK-14: takes the key that the present one has named, however old the pin is. Throws `alreadyRelayed` or `badSuccession`,
+  /// and has then changed nothing.
+  public mutating func follow(_ succession: CertifiedSuccession) throws(Rejection) {
+    guard !hasHad(succession.next.newKey) else { throw Rejection(.alreadyRelayed) }
+    var next = pin
+    do throws(SuccessionRefusal) {
+      try next.follow(succession)
+    } catch {
+      guard Mutant.has(.peerSuccessionUncertified) else { throw Rejection(.badSuccession) }
     }
+    retireKey(for: succession.next.newKey, generation: succession.next.generation, keepsCommittee: false)
+  }
+
+  /// LINK-11: takes the key that the pinned committee has signed for. `rules` are those of the network that holds the pin.
+  /// Throws `alreadyRelayed`, `stalePin` or `badSuccession`, and has then changed nothing.
+  public mutating func follow(
+    _ succession: KeySuccession, now: Timestamp, scheme: SignatureScheme, under rules: ProtocolRules
+  ) throws(Rejection) {
+    guard !hasHad(succession.newKey) else { throw Rejection(.alreadyRelayed) }
     guard isFresh(at: now) else { throw Rejection(.stalePin) }
+    guard !committee.isEmpty else { throw Rejection(.badSuccession) }
     var next: KeyPin = pin
     do throws(SuccessionRefusal) {
       try next.follow([succession], now: now, scheme: scheme)
     } catch {
       guard Mutant.has(.peerSuccessionUnchecked) else { throw Rejection(.badSuccession) }
-      _ = next.confirm(succession.newKey)
     }
+    retireKey(for: succession.newKey, generation: succession.generation, keepsCommittee: !rules.retiresGroupKeys)
+  }
+
+  /// Whether `key` is the present key, or one of the retired keys that the pin remembers.
+  public func hasHad(_ key: PublicKey) -> Bool { key == groupKey || retiredKeys.contains(key) }
+
+  /// Only the retired key has vouched for the committee and its height, so both go with it (LINK-14). Otherwise validators who have
+  /// left could sign the next succession, or could have pinned a height that no honest block will ever exceed.
+  private mutating func retireKey(for newKey: PublicKey, generation: UInt32, keepsCommittee: Bool) {
+    let keepsCommittee = keepsCommittee || Mutant.has(.retiredPeerCommitteeKept)
     pin = KeyPin(
-      chain: chain, groupKey: next.groupKey, retiredKeys: next.retiredKeys.suffix(Self.retiredKeysMax),
-      committee: next.committee, height: height, time: time)
-    generation = succession.generation
+      chain: chain, groupKey: newKey, retiredKeys: (retiredKeys + [groupKey]).suffix(Self.retiredKeysMax),
+      committee: keepsCommittee ? pin.committee : Self.committee(of: []), height: keepsCommittee ? height : 0,
+      time: time)
+    self.generation = generation
+  }
+
+  /// The remembered key that signed `certificate`, if a retired one did. Costs up to 16 signature checks.
+  func retiredSigner(of certificate: GroupCertificate) -> PublicKey? {
+    retiredKeys.last { certificate.verify(chain: chain, groupKey: $0) }
   }
 
   /// Whether the present key has certified two different blocks or states at one height.
@@ -128,16 +165,5 @@ extension PeerPin {
   public func needsRefresh(for certificate: GroupCertificate, time: Timestamp) -> Bool {
     certificate.height > height
       && (committee.isEmpty || certificate.epoch != epoch || time >= self.time.saturatingAdding(Self.refreshInterval))
-  }
-
-  /// Where to look for the next succession when the pin no longer `certifies` the peer's blocks.
-  public var successionNames: [RecordName] {
-    (1...UInt32(256)).compactMap { generation.adding($0).map(RecordName.succession) }
-  }
-
-  /// The succession that replaces the present key, among the values of `successionNames`.
-  public func nextSuccession(among values: [[UInt8]?]) -> KeySuccession? {
-    values.lazy.compactMap { $0.flatMap { try? WireReader.decode(ActivatedSuccession.self, from: $0).succession } }
-      .first { $0.oldKey == groupKey }
   }
 }

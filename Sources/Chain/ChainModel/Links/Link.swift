@@ -94,6 +94,13 @@ public struct Link: TableRecord {
     Amount(clamping: (Int128(charge) * Int128(feeRate) + 999_999) / 1_000_000)
   }
 
+  /// Whether a sender or the sponsor who names `key` means this link's peer. Under LINK-14 that is also the key of the opening, and
+  /// each retired key that the pin remembers, because the present key descends from them.
+  public func isPeer(namedBy key: PublicKey, under rules: ProtocolRules) -> Bool {
+    guard rules.retiresGroupKeys else { return key == pin.groupKey }
+    return key == peer.groupKey || pin.hasHad(key)
+  }
+
   /// The allowances at a block time, with a raise that is due by then.
   public func allowances(at now: Timestamp) -> LinkAllowances {
     var allowances: LinkAllowances = limits

@@ -9,7 +9,7 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
   /// LINK-1. The sending account pays the opening fee; `account` is a sub-account of the same owner.
   /// - Fields: link account, the peer's end, terms
   case open(account: AccountID, peer: LinkEnd, terms: LinkTerms)
-  /// LINK-9, by the sponsor. A raise confirms `peerKey`, which must then be the peer's present group key.
+  /// LINK-9, by the sponsor. A raise must name a group key of the peer (LINK-11, LINK-14).
   /// - Fields: link, terms, the peer's group key
   case limit(LinkID, terms: LinkTerms, peerKey: PublicKey)
   /// LINK-5 and LINK-6.
@@ -37,9 +37,15 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
   /// LINK-12, by anybody: `rekey` for a succession of a committee that the link has missed.
   /// - Fields: link, succession, committee proof
   case catchUp(LinkID, KeySuccession, CommitteeProof)
+  /// LINK-14, by anybody.
+  /// - Fields: link, certified succession
+  case follow(LinkID, CertifiedSuccession)
+  /// LINK-15: `open` under a group key that this network has or has had, so that a succession cannot part the two ends.
+  /// - Fields: this network's group key, then as `open`
+  case openAs(groupKey: PublicKey, account: AccountID, peer: LinkEnd, terms: LinkTerms)
 
   private enum Tag: UInt8, WireByte {
-    case open, limit, send, accept, relay, rekey, conflict, concede, collect, catchUp
+    case open, limit, send, accept, relay, rekey, conflict, concede, collect, catchUp, follow, openAs
   }
 
   public var request: PortRequest { PortRequest(.link, body: wireBytes) }
@@ -87,6 +93,16 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
       writer.write(link)
       writer.write(succession)
       writer.write(proof)
+    case .follow(let link, let succession):
+      writer.write(Tag.follow)
+      writer.write(link)
+      writer.write(succession)
+    case .openAs(let groupKey, let account, let peer, let terms):
+      writer.write(Tag.openAs)
+      writer.write(groupKey)
+      writer.write(account)
+      writer.write(peer)
+      writer.write(terms)
     }
   }
 
@@ -108,6 +124,11 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
     case .collect: self = .collect(parcel: try reader.readBytes32())
     case .catchUp:
       self = .catchUp(try reader.readBytes32(), try KeySuccession(from: &reader), try CommitteeProof(from: &reader))
+    case .follow: self = .follow(try reader.readBytes32(), try CertifiedSuccession(from: &reader))
+    case .openAs:
+      self = .openAs(
+        groupKey: try reader.readBytes32(), account: try reader.readBytes32(), peer: try LinkEnd(from: &reader),
+        terms: try LinkTerms(from: &reader))
     }
   }
 }
@@ -115,7 +136,7 @@ public enum LinkAction: Hashable, Sendable, WireCodable {
 /// What a sender signs.
 public struct LinkTransfer: Hashable, Sendable, WireCodable {
   public var link: LinkID
-  /// The network that the sender trusts, and its present group key.
+  /// The network that the sender trusts, and its group key (`Link.isPeer`).
   public var peerChain: Digest
   public var peerKey: PublicKey
   public var recipient: AccountID

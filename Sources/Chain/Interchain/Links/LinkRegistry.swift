@@ -31,7 +31,11 @@ public struct LinkRegistry: StateTables, LinkReader {
   ) throws(Rejection) {
     switch try request.decode(LinkAction.self) {
     case .open(let account, let peer, let terms):
-      try open(account: account, peer: peer, terms: terms, by: sender.account, in: context, house: &house)
+      try open(as: context.groupKey, account: account, peer: peer, terms: terms, by: sender.account, house: &house)
+    case .openAs(let groupKey, let account, let peer, let terms):
+      guard house.rules.retiresGroupKeys else { throw Rejection(.malformed) }
+      guard context.hasHad(groupKey) else { throw Rejection(.wrongPeer) }
+      try open(as: groupKey, account: account, peer: peer, terms: terms, by: sender.account, house: &house)
     case .limit(let id, let terms, let peerKey):
       try limit(id, to: terms, confirming: peerKey, by: sender.account, house: &house)
     case .send(let transfer):
@@ -46,6 +50,11 @@ public struct LinkRegistry: StateTables, LinkReader {
     case .catchUp(let id, let succession, let proof):
       guard house.rules.provesMissedCommittees else { throw Rejection(.malformed) }
       try rekey(id, by: succession, after: proof, scheme: context.scheme, house: &house)
+    case .follow(let id, let succession):
+      guard house.rules.retiresGroupKeys else { throw Rejection(.malformed) }
+      var link = try current(id, house: house)
+      try link.pin.follow(succession)
+      storeRekeyed(link, as: id, house: &house)
     case .conflict(let id, let first, let second): try stop(id, forConflictOf: first, with: second, house: &house)
     case .concede(let id, let number):
       var link: Link = try current(id, house: house)
@@ -96,7 +105,7 @@ public struct LinkRegistry: StateTables, LinkReader {
 
   /// LINK-1.
   private mutating func open(
-    account: AccountID, peer: LinkEnd, terms: LinkTerms, by payer: AccountID, in context: InterchainContext,
+    as groupKey: PublicKey?, account: AccountID, peer: LinkEnd, terms: LinkTerms, by payer: AccountID,
     house: inout HousePort
   ) throws(Rejection) {
     guard terms.isValid else { throw Rejection(.badTerms) }
@@ -104,7 +113,7 @@ public struct LinkRegistry: StateTables, LinkReader {
     guard house.hasAccount(account) else { throw Rejection(.unknownAccount) }
     let sponsor: AccountID = house.owner(of: payer)
     guard house.owner(of: account) == sponsor, account != sponsor else { throw Rejection(.notAuthorized) }
-    guard let groupKey = context.groupKey else { throw Rejection(.linkNotReady) }
+    guard let groupKey else { throw Rejection(.linkNotReady) }
     let opened: Link = Link(
       local: LinkEnd(chain: house.chain, groupKey: groupKey, account: account), peer: peer, terms: terms, at: house.time
     )
@@ -125,8 +134,9 @@ public struct LinkRegistry: StateTables, LinkReader {
     var link: Link = try current(id, house: house)
     guard house.owner(of: account) == house.owner(of: link.local.account) else { throw Rejection(.notAuthorized) }
     guard terms.isValid else { throw Rejection(.badTerms) }
-    // LINK-11: a raise that was signed before a succession must not confirm it.
-    guard peerKey == link.pin.groupKey || !link.limits.isRaised(by: terms) else { throw Rejection(.wrongPeer) }
+    guard link.isPeer(namedBy: peerKey, under: house.rules) || !link.limits.isRaised(by: terms) else {
+      throw Rejection(.wrongPeer)
+    }
     link.limits.set(terms, at: house.time)
     link.feeRate = terms.feeRate
     store(link, as: id)
@@ -165,13 +175,20 @@ public struct LinkRegistry: StateTables, LinkReader {
     var link: Link = try current(id, house: house)
     house.charge(signatures: succession.endorsements.count + (proof == nil ? 0 : 1))
     if let proof { link.pin.catchUp(with: succession, by: proof, now: house.time) }
-    try link.pin.follow(succession, now: house.time, scheme: scheme)
-    link.limits.set(LinkTerms(outbound: 0, inbound: 0), at: house.time)
+    try link.pin.follow(succession, now: house.time, scheme: scheme, under: house.rules)
+    storeRekeyed(link, as: id, house: &house)
+  }
+
+  /// LINK-14: the allowances stay, whichever proof has come. Anybody can submit the committee's signatures for a succession that
+  /// also has a certificate, and must not be able to close the link for a day by doing so.
+  private mutating func storeRekeyed(_ rekeyed: Link, as id: LinkID, house: inout HousePort) {
+    var link = rekeyed
+    if !house.rules.retiresGroupKeys { link.limits.set(LinkTerms(outbound: 0, inbound: 0), at: house.time) }
     store(link, as: id)
     house.emit(
       InterchainEvent(
-        .linkRekeyed, subject: id, number: UInt64(succession.generation), account: link.local.account,
-        detail: Digest(words: succession.newKey.words)))
+        .linkRekeyed, subject: id, number: UInt64(link.pin.generation), account: link.local.account,
+        detail: Digest(words: link.pin.groupKey.words)))
   }
 
   /// LINK-10.
@@ -191,7 +208,7 @@ public struct LinkRegistry: StateTables, LinkReader {
 extension Link {
   fileprivate func succeeds(_ earlier: Link) -> Bool {
     state.rawValue >= earlier.state.rawValue && sent >= earlier.sent && settled >= earlier.settled
-      && received >= earlier.received && pin.height >= earlier.pin.height
+      && received >= earlier.received && (pin.height >= earlier.pin.height || pin.groupKey != earlier.pin.groupKey)
   }
 }
 

@@ -42,7 +42,7 @@ struct Outbox: StateTables {
   mutating func send(
     _ transfer: LinkTransfer, over link: inout Link, from sender: PortSender, house: inout HousePort
   ) throws(Rejection) {
-    try Self.check(transfer, over: link, now: house.time)
+    try Self.check(transfer, over: link, now: house.time, rules: house.rules)
     try beginWait(on: link, id: transfer.link, house: house)
     var packet: LinkPacket = LinkPacket(
       sender: sender.account, recipient: transfer.recipient, deadline: house.time.saturatingAdding(transfer.lifetime),
@@ -87,9 +87,11 @@ struct Outbox: StateTables {
     waits.put(Wait(since: min(house.time, waitingSince(link, id: id) ?? .max)), for: LinkIDKey(id))
   }
 
-  private static func check(_ transfer: LinkTransfer, over link: Link, now: Timestamp) throws(Rejection) {
+  private static func check(_ transfer: LinkTransfer, over link: Link, now: Timestamp, rules: ProtocolRules)
+    throws(Rejection)
+  {
     guard !link.state.isStopped else { throw Rejection(.linkStopped) }
-    guard transfer.peerChain == link.pin.chain, transfer.peerKey == link.pin.groupKey else {
+    guard transfer.peerChain == link.pin.chain, link.isPeer(namedBy: transfer.peerKey, under: rules) else {
       throw Rejection(.wrongPeer)
     }
     guard link.state == .open else { throw Rejection(.linkNotReady) }

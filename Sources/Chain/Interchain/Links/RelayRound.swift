@@ -11,7 +11,7 @@ import Threshold
 ///     if let generation = round.wantedProof, let proof = source.committeeProof(generation) { round.receive(proof) }
 ///     if case .submit(let action) = round.outcome { target.submit(action.request) }
 ///
-/// A round takes at most two reads of records. Its action carries the source's packets and the source's answers together, so a link
+/// Unless the source has a new key, a round takes at most two reads of records. Its action carries the source's packets and the source's answers together, so a link
 /// needs one sequence of rounds for each direction. A stale `recordAtTarget` does no harm: the target skips what it has.
 public struct RelayRound: Sendable {
   public enum Outcome: Hashable, Sendable {
@@ -24,17 +24,22 @@ public struct RelayRound: Sendable {
     case blocked(RejectionCode)
   }
 
-  private enum Stage: Sendable { case link, successions(sourceTime: Timestamp), delivery }
+  private enum Stage: Sendable { case link, delivery }
 
   /// The records to read at the source with a certificate; nil once `outcome` is decided.
   public private(set) var wanted: [RecordName]?
   public private(set) var outcome: Outcome = .idle
   private var stage: Stage = .link
+  private var sourceTime: Timestamp = 0
+  /// Takes over once the source shows a certificate of another key than the pinned one.
   private var replacement: SuccessionPlan?
+  private let rules: ProtocolRules
   private let id: LinkID
   private let target: Link
 
-  public init(link: LinkID, recordAtTarget: Link) {
+  /// `rules` are the target's. They decide only which proof of a succession it gets.
+  public init(link: LinkID, recordAtTarget: Link, under rules: ProtocolRules = .newest) {
+    self.rules = rules
     id = link
     target = recordAtTarget
     wanted = [.link(link), .totals]
@@ -45,12 +50,15 @@ public struct RelayRound: Sendable {
     guard let names = wanted else { return }
     wanted = nil
     guard records.entries.map(\.name) == names else { return outcome = .blocked(.badProof) }
+    guard replacement == nil else { return advanceReplacement { $0.receive(records.entries.map(\.value)) } }
+    sourceTime = records.time ?? sourceTime
+    // The key can also change between the two reads.
+    guard target.pin.certifies(records.certificate) else {
+      replacement = SuccessionPlan(for: target.pin, after: records.certificate, under: rules, at: sourceTime)
+      return wanted = replacement?.wanted
+    }
     switch stage {
     case .link: plan(from: records)
-    case .successions(let time):
-      replacement = SuccessionPlan(for: target.pin, among: records.entries.map(\.value), at: time)
-      guard let replacement else { return outcome = .blocked(.wrongPeer) }
-      outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.rekey(id, replacement.succession))
     case .delivery: outcome = delivery(of: records)
     }
   }
@@ -59,17 +67,17 @@ public struct RelayRound: Sendable {
   public var wantedProof: UInt32? { replacement?.wantedProof }
 
   /// Takes the source's answer for `wantedProof`. It need not be trustworthy.
-  public mutating func receive(_ proof: CommitteeProof) {
-    guard wantedProof != nil else { return }
-    replacement?.receive(proof)
-    guard let replacement else { return }
-    outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.catchUp(id, replacement.succession, proof))
+  public mutating func receive(_ proof: CommitteeProof) { advanceReplacement { $0.receive(proof) } }
+
+  private mutating func advanceReplacement(_ step: (inout SuccessionPlan) -> Void) {
+    guard var plan = replacement else { return }
+    step(&plan)
+    replacement = plan
+    wanted = plan.wanted
+    outcome = Outcome(plan.outcome, link: id)
   }
 
   private mutating func plan(from records: CertifiedRecords) {
-    guard target.pin.certifies(records.certificate) else {
-      return (stage, wanted) = (.successions(sourceTime: records.time ?? 0), target.pin.successionNames)
-    }
     guard let source = records[.link(id)]?.decode(Link.self) else { return outcome = .blocked(.unknownLink) }
     var names: [RecordName] = target.state == .opening ? [.link(id)] : []
     if let time = records.time, target.pin.needsRefresh(for: records.certificate, time: time) {
@@ -110,5 +118,18 @@ public struct RelayRound: Sendable {
       return .blocked(error.code)
     }
     return .submit(.relay(id, request))
+  }
+}
+
+extension RelayRound.Outcome {
+  /// What brings a planned succession to a link.
+  public init(_ planned: SuccessionPlan.Outcome, link: LinkID) {
+    switch planned {
+    case .certified(let succession): self = .submit(.follow(link, succession))
+    case .endorsed(let succession, nil): self = .submit(.rekey(link, succession))
+    case .endorsed(let succession, let proof?): self = .submit(.catchUp(link, succession, proof))
+    case .refused(let code): self = .blocked(code)
+    case .unrelated: self = .blocked(.wrongPeer)
+    }
   }
 }

@@ -13,6 +13,8 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
   case succession(KeySuccession)
   /// LINK-12: the same, by a committee that the shard has missed.
   case catchUp(KeySuccession, CommitteeProof)
+  /// LINK-14: the anchor's old key has named its successor.
+  case follow(CertifiedSuccession)
 
   public var request: PortRequest { PortRequest(.delivery, body: wireBytes) }
 
@@ -28,6 +30,9 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
       writer.write(UInt8(2))
       writer.write(succession)
       writer.write(proof)
+    case .follow(let succession):
+      writer.write(UInt8(3))
+      writer.write(succession)
     }
   }
 
@@ -36,6 +41,7 @@ public enum ShardDelivery: Hashable, Sendable, WireCodable {
     case 0: self = .records(try CertifiedRecords(from: &reader))
     case 1: self = .succession(try KeySuccession(from: &reader))
     case 2: self = .catchUp(try KeySuccession(from: &reader), try CommitteeProof(from: &reader))
+    case 3: self = .follow(try CertifiedSuccession(from: &reader))
     default: throw reader.invalid("delivery")
     }
   }

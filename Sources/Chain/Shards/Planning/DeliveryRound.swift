@@ -11,7 +11,7 @@ import Threshold
 ///     while let names = round.wanted { round.receive(anchor.certified(names)) }
 ///     if let generation = round.wantedProof, let proof = anchor.committeeProof(generation) { round.receive(proof) }
 ///
-/// It asks for records once if there are only prices, and at most twice. Nothing carries over to the next round.
+/// It asks for records once if there are only prices, and at most twice unless the anchor has a new key. Nothing carries over to the next round.
 public struct DeliveryRound: Sendable {
   public enum Outcome: Hashable, Sendable {
     /// Send it to the shard.
@@ -26,7 +26,6 @@ public struct DeliveryRound: Sendable {
   private enum Step {
     case survey
     case messages
-    case succession(PeerPin, anchorTime: Timestamp)
   }
 
   /// The anchor's records to read next, under one certificate; nil once there is an outcome.
@@ -38,10 +37,14 @@ public struct DeliveryRound: Sendable {
   private let home: HomeRecord
   private let pin: PeerPin?
   private var step: Step = .survey
+  /// Takes over once the anchor shows a certificate of another key than the pinned one.
   private var replacement: SuccessionPlan?
+  private let rules: ProtocolRules
 
-  /// `home` and `pin` are the shard's `RecordName.home` and `RecordName.anchorPin`, nil where absent.
-  public init(shard: Digest, home: HomeRecord?, pin: PeerPin?) {
+  /// `home` and `pin` are the shard's `RecordName.home` and `RecordName.anchorPin`, nil where absent. `rules` are the shard's.
+  /// They decide only which proof of a succession it gets.
+  public init(shard: Digest, home: HomeRecord?, pin: PeerPin?, under rules: ProtocolRules = .newest) {
+    self.rules = rules
     self.shard = shard
     self.home = home ?? HomeRecord()
     self.pin = pin
@@ -52,16 +55,15 @@ public struct DeliveryRound: Sendable {
     guard let names = wanted else { return }
     wanted = nil
     guard records.entries.map(\.name) == names else { return outcome = .blocked(.malformed) }
+    guard replacement == nil else { return advanceReplacement { $0.receive(records.entries.map(\.value)) } }
     switch step {
     case .survey: survey(records)
     case .messages:
+      // The key can also change between the two reads.
+      guard !beginsReplacement(after: records) else { return }
       // Another relayer's delivery may have been accepted, and its messages deleted, since the survey.
       let present: [CertifiedRecords.Entry] = records.entries.filter { $0.value != nil || $0.name == .priceHistory }
       outcome = .submit(.records(CertifiedRecords(certificate: records.certificate, entries: present).requestPrefix))
-    case .succession(let pin, let anchorTime):
-      replacement = SuccessionPlan(for: pin, among: records.entries.map(\.value), at: anchorTime)
-      guard let replacement else { return outcome = .blocked(.badSuccession) }
-      outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.succession(replacement.succession))
     }
   }
 
@@ -69,24 +71,39 @@ public struct DeliveryRound: Sendable {
   public var wantedProof: UInt32? { replacement?.wantedProof }
 
   /// Takes the anchor's answer for `wantedProof`. It need not be trustworthy.
-  public mutating func receive(_ proof: CommitteeProof) {
-    guard wantedProof != nil else { return }
-    replacement?.receive(proof)
-    guard let replacement else { return }
-    outcome = replacement.obstacle.map(Outcome.blocked) ?? .submit(.catchUp(replacement.succession, proof))
+  public mutating func receive(_ proof: CommitteeProof) { advanceReplacement { $0.receive(proof) } }
+
+  /// Returns whether the shard would refuse the certificate of `records`.
+  private mutating func beginsReplacement(after records: CertifiedRecords) -> Bool {
+    guard let pin, !pin.certifies(records.certificate) else { return false }
+    replacement = SuccessionPlan(for: pin, after: records.certificate, under: rules, at: records.time ?? 0)
+    wanted = replacement?.wanted
+    return true
+  }
+
+  private mutating func advanceReplacement(_ step: (inout SuccessionPlan) -> Void) {
+    guard var plan = replacement else { return }
+    step(&plan)
+    replacement = plan
+    wanted = plan.wanted
+    switch plan.outcome {
+    case .certified(let succession): outcome = .submit(.follow(succession))
+    case .endorsed(let succession, nil): outcome = .submit(.succession(succession))
+    case .endorsed(let succession, let proof?): outcome = .submit(.catchUp(succession, proof))
+    case .refused(let code): outcome = .blocked(code)
+    case .unrelated: outcome = .blocked(.badSuccession)
+    }
   }
 
   private mutating func survey(_ records: CertifiedRecords) {
     guard let record = records[.shard(shard)]?.decode(ShardRecord.self) else {
       return outcome = .blocked(.unknownShard)
     }
+    // A shard that waits for its bonds follows too, so that the anchor's retired key does not stay in force there until it opens.
+    if record.status == .bonding || record.status == .open, beginsReplacement(after: records) { return }
     do { try record.requireOpen() } catch { return outcome = .blocked(error.code) }
     guard let time = records.time, let bulletin = records[.priceBulletin]?.decode(PriceBulletin.self) else {
       return outcome = .blocked(.malformed)
-    }
-    if let pin, !pin.certifies(records.certificate) {
-      step = .succession(pin, anchorTime: time)
-      return wanted = pin.successionNames
     }
     let numbers: Range<UInt64> = (min(home.messagesExecuted, record.messagesSent)..<record.messagesSent)
       .prefix(ShardLimits.messagesPerBlockMax)

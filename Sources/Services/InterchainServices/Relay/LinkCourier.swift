@@ -115,9 +115,10 @@ struct LinkCourier: Courier {
     return try results.map { (result: Result<Step, CommandFailure>) throws(CommandFailure) in try result.get() }
   }
 
-  private func serve(_ id: LinkID, record: Link, survey: CertifiedRecords) async throws(CommandFailure) -> Step {
-    var round: RelayRound = RelayRound(link: id, recordAtTarget: record)
-    var step: Step = Step(link: id)
+  private func plan(_ id: LinkID, record: Link, survey: CertifiedRecords, under rules: ProtocolRules)
+    async throws(CommandFailure) -> RelayRound.Outcome
+  {
+    var round: RelayRound = RelayRound(link: id, recordAtTarget: record, under: rules)
     while let names: [RecordName] = round.wanted {
       // An idle link costs no request of its own.
       let known: [CertifiedRecords.Entry] = names.prefix(2).compactMap { survey[$0] }
@@ -132,12 +133,24 @@ struct LinkCourier: Courier {
     {
       round.receive(proof)
     }
-    switch round.outcome {
+    return round.outcome
+  }
+
+  private func serve(_ id: LinkID, record: Link, survey: CertifiedRecords) async throws(CommandFailure) -> Step {
+    var outcome = try await plan(id, record: record, survey: survey, under: .newest)
+    if case .submit(.follow) = outcome {
+      let rules = try await target.rules()
+      if !rules.retiresGroupKeys { outcome = try await plan(id, record: record, survey: survey, under: rules) }
+    }
+    var step: Step = Step(link: id)
+    switch outcome {
     case .idle: break
     case .blocked(let reason): step.obstacle = reason
     case .submit(let action):
       switch try await target.submit(action.request) {
       case .overtaken: step.isOvertaken = true
+      // The round has verified the records, so another relayer has moved the pin to a newer key since.
+      case .rejected(.badProof): step.isOvertaken = true
       // A target of version 2 does not know LINK-12.
       case .rejected(.malformed) where Self.tally(of: action).successions > 0: step.obstacle = .badSuccession
       case .rejected(let reason): step.obstacle = reason

@@ -29,7 +29,8 @@ extension NodeAPI {
 
   /// LINK-12: for the succession of this generation; nil if the node has none. It is not verified here.
   public func committeeProof(_ generation: UInt32, timeout: Duration) async throws(CommandFailure) -> CommitteeProof? {
-    let keys = try await read(KeysDocument.self, at: RequestPath("keys").with("consistency", "local"), timeout: timeout)
+    let path = RequestPath("keys").with("consistency", "local").with("after", String(max(generation, 1) - 1))
+    let keys = try await read(KeysDocument.self, at: path, timeout: timeout)
     let succession = keys.successions.first { $0.generation == generation }
     guard let text = succession?.committeeProof, let bytes = Hex.decode(text) else { return nil }
     return try? WireReader.decode(CommitteeProof.self, from: bytes)

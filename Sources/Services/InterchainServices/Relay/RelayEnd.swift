@@ -76,6 +76,11 @@ struct RelayNode: Sendable {
     return bytes.flatMap { try? WireReader.decode(Genesis.self, from: $0) }?.resume?.chain
   }
 
+  /// Costs a request, so couriers ask only when they have a succession to bring.
+  func rules() async throws(CommandFailure) -> ProtocolRules {
+    ProtocolRules(version: try await api.progress(timeout: Self.timeout).protocolVersion)
+  }
+
   /// Finds a missing account before there is anything to relay.
   func requireAccount() async throws(CommandFailure) {
     let account: String = AccountID(end.key.publicKey).hex

@@ -30,14 +30,55 @@ struct ShardCourier: Courier {
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
     if isBlocked, waits { try? await Task.sleep(for: .seconds(1)) }
     // The shard is read first, so that nothing stands between new prices and their delivery. It skips what it has.
+    let (home, pin) = try await readShard()
+    if waits { try await watch.waitForNews(at: anchor) }
+    var (outcome, messagesSent) = try await plan(home: home, pin: pin, under: .newest)
+    if case .submit(.follow) = outcome {
+      let rules = try await shard.rules()
+      if !rules.retiresGroupKeys { (outcome, messagesSent) = try await plan(home: home, pin: pin, under: rules) }
+    }
+    var pass: RelayPass = RelayPass()
+    var obstacle: RejectionCode?
+    switch outcome {
+    case .idle: break
+    case .blocked(let reason): obstacle = reason
+    case .submit(let delivery):
+      let answer = try await submit(delivery)
+      var isMoved = false
+      if answer == .rejected(.badProof) { isMoved = try await readShard().pin?.groupKey != pin?.groupKey }
+      switch answer {
+      case .overtaken: watch.hasten()
+      // The round has checked the certificate, so another relayer may have moved the pin to a newer key since.
+      case .rejected(.badProof) where isMoved: watch.hasten()
+      // A shard of version 2 does not know LINK-12.
+      case .rejected(.malformed) where tally(of: delivery).successions > 0: obstacle = .badSuccession
+      case .rejected(let reason): obstacle = reason
+      case .executed:
+        pass.tally = tally(of: delivery)
+        pass.hasBacklog =
+          pass.tally.successions > 0 || (home?.messagesExecuted ?? 0) + UInt64(pass.tally.messages) < messagesSent
+      }
+    }
+    isBlocked = obstacle != nil
+    pass.subjects["shard \(shard.chain.hex.prefix(16))"] = RelayStanding(obstacle: obstacle)
+    return pass
+  }
+
+  private func readShard() async throws(CommandFailure) -> (home: HomeRecord?, pin: PeerPin?) {
     let values: [[UInt8]?] = try await shard.api.records([.home, .anchorPin], timeout: RelayNode.timeout).values
     let home: HomeRecord? = values[0].flatMap { try? WireReader.decode(HomeRecord.self, from: $0) }
     // Before the first delivery the shard has only the key in its genesis, which may have been replaced since.
     let pin: PeerPin? =
       values[1].flatMap { try? WireReader.decode(PeerPin.self, from: $0) }
       ?? shard.anchorKey.map { PeerPin(chain: anchor.chain, groupKey: $0) }
-    var round = DeliveryRound(shard: shard.chain, home: home, pin: pin)
-    if waits { try await watch.waitForNews(at: anchor) }
+    return (home, pin)
+  }
+
+  /// Also returns how many messages the anchor has sent.
+  private mutating func plan(home: HomeRecord?, pin: PeerPin?, under rules: ProtocolRules)
+    async throws(CommandFailure) -> (DeliveryRound.Outcome, UInt64)
+  {
+    var round = DeliveryRound(shard: shard.chain, home: home, pin: pin, under: rules)
     var messagesSent: UInt64 = 0
     while let names: [RecordName] = round.wanted {
       let records: CertifiedRecords = try await anchor.api.certifiedRecords(names, timeout: RelayNode.timeout)
@@ -53,26 +94,7 @@ struct ShardCourier: Courier {
     {
       round.receive(proof)
     }
-    var pass: RelayPass = RelayPass()
-    var obstacle: RejectionCode?
-    switch round.outcome {
-    case .idle: break
-    case .blocked(let reason): obstacle = reason
-    case .submit(let delivery):
-      switch try await submit(delivery) {
-      case .overtaken: watch.hasten()
-      // A shard of version 2 does not know LINK-12.
-      case .rejected(.malformed) where tally(of: delivery).successions > 0: obstacle = .badSuccession
-      case .rejected(let reason): obstacle = reason
-      case .executed:
-        pass.tally = tally(of: delivery)
-        pass.hasBacklog =
-          pass.tally.successions > 0 || (home?.messagesExecuted ?? 0) + UInt64(pass.tally.messages) < messagesSent
-      }
-    }
-    isBlocked = obstacle != nil
-    pass.subjects["shard \(shard.chain.hex.prefix(16))"] = RelayStanding(obstacle: obstacle)
-    return pass
+    return (round.outcome, messagesSent)
   }
 
   /// A certificate from the shard's future is sent again until it is due, since a newer one would be too early as well.
