@@ -49,11 +49,6 @@ struct SuccessionEntry:
     new_key: bytes32
     ready_at: uint256
 
-# A leaky bucket. It had this level at the time `at`, and the level sinks by `daily_limit` in a day.
-struct Bucket:
-    level: uint256
-    at: uint256
-
 # What the guardian can change after a notice. All of it is replaced, also what stays the same,
 # except that a retired key leaves the network as it is.
 struct Change:
@@ -182,16 +177,17 @@ deposits: HashMap[uint256, DepositEntry]
 # Requests are numbered from 1 too. Those up to `voided_count` can never be paid.
 request_count: public(uint256)
 voided_count: public(uint256)
-requests: HashMap[uint256, RequestEntry]
+requests: public(HashMap[uint256, RequestEntry])
 # For a withdrawal's ID: the number of its latest request, or 0 if there was none, or PAID.
 request_of: HashMap[bytes32, uint256]
 paid_total: public(uint256)
 
+# Two leaky buckets, whose levels sink by `daily_limit` in a day. `_bucket` says how one is stored.
 daily_limit: public(uint256)
 # Each request raises this level. What is above `daily_limit` is a queue that waits for it to sink.
-drawn: Bucket
+drawn: uint256
 # Each payment raises this one. It takes the place of `drawn` when the requests are voided.
-spent: Bucket
+spent: uint256
 
 
 @deploy
@@ -224,6 +220,8 @@ def __init__(
     self.frozen = True
     self.network = network
     self.daily_limit = daily_limit
+    self.drawn = self._bucket(0)
+    self.spent = self._bucket(0)
     for freezer: address in freezers:
         self.freezers[freezer] = True
         log FreezerSet(freezer=freezer, may_freeze=True)
@@ -322,7 +320,7 @@ def pay(id: bytes32):
 
     self.request_of[id] = PAID
     self.paid_total += request.amount
-    self.spent = Bucket(level=self._level(self.spent) + request.amount, at=block.timestamp)
+    self.spent = self._bucket(self._level(self.spent) + request.amount)
     log Paid(id=id, number=request.number, payee=request.payee, amount=request.amount)
     assert extcall TOKEN.transfer(request.payee, request.amount), "transfer failed"
 
@@ -556,9 +554,19 @@ def _progress(id: bytes32) -> uint256:
 
 @internal
 @view
-def _level(bucket: Bucket) -> uint256:
-    drained: uint256 = (block.timestamp - bucket.at) * self.daily_limit // DAY
-    return bucket.level - min(drained, bucket.level)
+def _bucket(level: uint256) -> uint256:
+    """
+    @notice A bucket that has this level now. The time is in its lowest 64 bits, which saves a slot.
+    """
+    return (level << 64) | block.timestamp
+
+
+@internal
+@view
+def _level(bucket: uint256) -> uint256:
+    level: uint256 = bucket >> 64
+    drained: uint256 = (block.timestamp - (bucket & LOW_64_BITS)) * self.daily_limit // DAY
+    return level - min(drained, level)
 
 
 @internal
@@ -575,7 +583,7 @@ def _draw(amount: uint256, payable_until: uint256) -> uint256:
     # Once there is a queue, a request joins it only if the largest could. Small ones could otherwise
     # keep it so long that no large one fits into its payment period.
     assert (ready_at if ahead <= limit else self._turn(ahead + limit)) <= payable_until, "daily limit"
-    self.drawn = Bucket(level=ahead + amount, at=block.timestamp)
+    self.drawn = self._bucket(ahead + amount)
     return ready_at
 
 
@@ -597,7 +605,7 @@ def _void_requests(limit: uint256):
             leave no queue behind, and honest ones do not draw twice.
     """
     self.voided_count = self.request_count
-    payments: Bucket = Bucket(level=min(self._level(self.spent), limit), at=block.timestamp)
+    payments: uint256 = self._bucket(min(self._level(self.spent), limit))
     self.spent = payments
     self.drawn = payments
 

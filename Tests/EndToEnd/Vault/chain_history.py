@@ -4,6 +4,7 @@ import time
 from typing import Any
 
 from local_chain import LocalChain
+from local_ethereum.prices import DEFAULT, TODAY
 
 # A new chain's first blocks must not be later than the first one that is replayed.
 _LEAD_SECONDS: int = 3_600
@@ -20,13 +21,14 @@ def history_of(chain: LocalChain) -> list[dict[str, Any]]:
 
 
 def replayed(history: list[dict[str, Any]], seconds_ahead: int) -> LocalChain:
-    """Executes each block at its recorded time. Afterwards the chain's clock is `seconds_ahead` of the wall clock."""
-    chain = LocalChain(seconds_ahead=history[0]["time"] - _LEAD_SECONDS - int(time.time()))
+    """Executes each block at its recorded time and prices. Afterwards the clock is `seconds_ahead` of the wall's."""
+    chain = LocalChain(seconds_ahead=history[0]["time"] - _LEAD_SECONDS - int(time.time()), prices=TODAY)
     with chain.node.lock:
         for block in history:
             for transaction in block["transactions"]:
                 chain.web3.eth.send_raw_transaction(bytes.fromhex(transaction))
             chain.node.mine_at(block["time"])
+        chain.node.machine.prices = DEFAULT
         chain.node.seconds_ahead = seconds_ahead
         chain.mine()
     chain.finalize()

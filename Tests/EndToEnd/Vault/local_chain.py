@@ -15,6 +15,8 @@ Faults of the chain:
     chain.node.holds_transactions = True    blocks stay empty
     chain.node.base_fee = 50 * GWEI
     chain.node.kept_states = 2              older blocks answer as pruned ones do
+    chain.node.kept_receipts = 2            the same for receipts and logs
+    chain.node.machine.prices = SCHEDULED   the next fork's gas prices, from local_ethereum.prices
     chain.warp(3600)
 
 Faults of a URL. `chain.endpoint` serves `chain.url`, and `chain.add_endpoint()` gives each program one of its own.
@@ -43,6 +45,7 @@ from local_ethereum import protocol
 from local_ethereum.endpoint import Endpoint
 from local_ethereum.methods import SUGGESTED_TIP
 from local_ethereum.node import GWEI, Node
+from local_ethereum.prices import DEFAULT, Prices
 from web3 import Web3
 from web3.contract.contract import Contract, ContractConstructor, ContractFunction
 from web3.providers.base import JSONBaseProvider
@@ -69,6 +72,7 @@ class LocalChain:
         finality_seconds: int = 2,
         chain_id: int = 1337,
         seconds_ahead: int = 0,
+        prices: Prices = DEFAULT,
     ) -> None:
         self.chain_id: int = chain_id
         # Each has 1,000 ether and no tokens. The keys are the same in every run.
@@ -77,6 +81,7 @@ class LocalChain:
         self.issuer: LocalAccount = _account("issuer")
         balances = {_raw(account): 1_000 * ETHER for account in self.accounts} | {_raw(self.issuer): 10**6 * ETHER}
         self.node: Node = Node(chain_id, finality_seconds, balances, seconds_ahead)
+        self.node.machine.prices = prices
         self.web3: Web3 = Web3(_DirectProvider(self.node), middleware=[])
         # The stand-in for USDC, contracts/Token.vy.
         self.token: Contract = self.deploy(self.issuer, compiled("Token"))

@@ -1,4 +1,4 @@
-"""Executes transactions and calls on py-evm, by the Prague rules. Which blocks count is for `node` to decide.
+"""Executes transactions and calls on py-evm, by the Prague rules and either list of prices.
 
 Unlike on Ethereum, a block may have its parent's timestamp, and its base fee is whatever the caller says. So a test can
 make many blocks in a second without running ahead of the clock.
@@ -18,8 +18,9 @@ from eth.vm.forks.prague import PragueVM
 from eth.vm.spoof import SpoofTransaction
 from eth_typing import Address, Hash32
 
-BLOCK_GAS_LIMIT: int = 60_000_000
-# The most that geth gives to a call, unless it is configured otherwise.
+from .prices import BLOCK_GAS_LIMIT, DEFAULT, Prices
+
+# The most that Reth gives to a call, unless it is configured otherwise. geth and Nethermind give more.
 CALL_GAS_LIMIT: int = 50_000_000
 
 
@@ -68,6 +69,8 @@ class Machine:
 
     def __init__(self, chain_id: int) -> None:
         self.chain_id: int = chain_id
+        # For all further blocks and calls, so setting it is a fork.
+        self.prices: Prices = DEFAULT
         self._database: AtomicDB = AtomicDB()
         self._made_count: int = 0
 
@@ -140,7 +143,7 @@ class Machine:
         return state.apply_transaction(cast(SignedTransactionAPI, unsigned))
 
     def _state(self, header: BlockHeaderAPI, parent: Block | None) -> StateAPI:
-        return PragueVM.build_state(self._database, header, ChainContext(self.chain_id), _hashes_from(parent))
+        return self.prices.vm.build_state(self._database, header, ChainContext(self.chain_id), _hashes_from(parent))
 
     @staticmethod
     def _fits(transaction: SignedTransactionAPI, header: BlockHeaderAPI, state: StateAPI) -> bool:
@@ -154,12 +157,6 @@ class Machine:
 
 def highest_cost(transaction: SignedTransactionAPI) -> int:
     return transaction.gas * transaction.max_fee_per_gas + transaction.value
-
-
-def data_floor_gas(data: bytes) -> int:
-    """The least gas that a transaction with this data uses (EIP-7623)."""
-    zeros = data.count(0)
-    return 21_000 + 10 * zeros + 40 * (len(data) - zeros)
 
 
 def _hashes_from(block: Block | None) -> Iterator[Hash32]:

@@ -10,7 +10,7 @@ from eth_utils.exceptions import ValidationError
 
 from . import documents
 from .arguments import PricedCall
-from .blocks import Block, Call, Machine, data_floor_gas
+from .blocks import Block, Call, Machine
 from .errors import REVERTED, RpcError
 
 # The first four bytes of the hash of "Error(string)", with which a reason for reverting begins.
@@ -37,7 +37,8 @@ def estimate(machine: Machine, block: Block, priced: PricedCall) -> int:
     The margin covers the 64th of its gas that a contract must keep when it calls another.
     """
     spent = _successful(machine, block, priced).gas_spent
-    gas = spent if spent == TRANSFER_GAS else max(spent + spent // 20 + 2_300, data_floor_gas(priced.call.data))
+    floor = machine.prices.floor_gas(priced.call.data)
+    gas = spent if spent == TRANSFER_GAS else max(spent + spent // 20 + 2_300, floor)
     if priced.fee_cap:
         balance = machine.state_after(block).get_balance(priced.call.sender)
         affordable = (balance - priced.call.value) // priced.fee_cap
@@ -64,7 +65,7 @@ def _successful(machine: Machine, block: Block, priced: PricedCall) -> Outcome:
 def _run(machine: Machine, block: Block, call: Call) -> Outcome:
     if call.value and call.value > machine.state_after(block).get_balance(call.sender):
         return Outcome(failure="err: insufficient funds for gas * price + value")
-    if call.gas < data_floor_gas(call.data):
+    if call.gas < machine.prices.floor_gas(call.data):
         return Outcome(failure="err: intrinsic gas too low")
     try:
         computation = machine.call(block, call)

@@ -7,6 +7,7 @@ INVALID_PARAMETERS: int = -32602
 # geth gives this code to every error that has none of its own, so only the message tells them apart.
 OTHER: int = -32000
 REVERTED: int = 3
+PRUNED_HISTORY: int = 4444
 
 
 class RpcError(Exception):

@@ -19,7 +19,7 @@ from . import arguments, calls, documents
 from .arguments import BlockHash, BlockName, Filter, PricedCall
 from .blocks import Block
 from .documents import Document
-from .errors import INVALID_PARAMETERS, RpcError
+from .errors import INVALID_PARAMETERS, PRUNED_HISTORY, RpcError
 from .node import GWEI, Node
 
 SUGGESTED_TIP: int = GWEI // 10
@@ -114,7 +114,7 @@ def send_raw_transaction(node: Node, encoded: bytes) -> str:
     if transaction.chain_id != node.machine.chain_id:
         chains = f"have {transaction.chain_id} want {node.machine.chain_id}"
         raise RpcError(f"invalid sender: invalid chain id for signer: {chains}")
-    node.pool.add(transaction, node.machine.state_after(node.head))
+    node.pool.add(transaction, node.machine.state_after(node.head), node.machine.prices)
     return documents.data(transaction.hash)
 
 
@@ -136,8 +136,9 @@ def transaction_by_hash(node: Node, transaction_hash: bytes) -> Document | None:
 
 
 def receipt(node: Node, transaction_hash: bytes) -> Document | None:
+    """A pruned receipt looks like that of an unknown transaction."""
     place = node.places.get(transaction_hash)
-    return documents.of_receipt(*place) if place else None
+    return documents.of_receipt(*place) if place and node.has_receipts(place[0]) else None
 
 
 def fee_history(node: Node, count: int, newest: str | int, percentiles: list[float] | None = None) -> Document:
@@ -173,9 +174,12 @@ def _tip_at(block: Block, percentile: float) -> int:
 def logs(node: Node, wanted: Filter) -> list[Document]:
     addresses = [documents.data(address) for address in wanted.addresses]
     topics = [[documents.data(topic) for topic in position] for position in wanted.topics]
+    blocks = _blocks_of(node, wanted)
+    if not node.has_receipts(blocks[0]):
+        raise RpcError("pruned history unavailable", PRUNED_HISTORY)
     return [
         log
-        for block in _blocks_of(node, wanted)
+        for block in blocks
         for log in documents.logs_of(block)
         if (not addresses or log["address"] in addresses)
         and len(topics) <= len(log["topics"])

@@ -32,6 +32,8 @@ class Node:
         self.base_fee: int = GWEI
         # For how many of the newest blocks the state can be read. geth keeps 128. None keeps all.
         self.kept_states: int | None = None
+        # The same for receipts and logs. `reth node --full` keeps 10,064.
+        self.kept_receipts: int | None = None
         self.seconds_ahead: int = seconds_ahead
 
         genesis = self.machine.genesis(self.now(), self.base_fee, balances)
@@ -50,6 +52,9 @@ class Node:
         """Halfway between the finalized block and the head."""
         with self.lock:
             return self.finalized and self.canonical[(self.finalized.number + self.head.number) // 2]
+
+    def has_receipts(self, block: Block) -> bool:
+        return self.kept_receipts is None or self.head.number - block.number < self.kept_receipts
 
     def now(self) -> int:
         return int(time.time()) + self.seconds_ahead

@@ -3,23 +3,24 @@
 from eth.abc import SignedTransactionAPI, StateAPI
 from eth_typing import Address
 
-from .blocks import data_floor_gas, highest_cost
+from .blocks import highest_cost
 from .errors import RpcError
+from .prices import Prices
 
 # A replacement must raise both of its fees by this much.
 FEE_BUMP_PERCENT: int = 10
-# The most gas that one transaction may ask for on today's Ethereum (EIP-7825).
-TRANSACTION_GAS_LIMIT: int = 2**24
+# geth, Reth and Nethermind take no transaction over RPC whose fee could be higher, in wei.
+FEE_MAX: int = 10**18
 
 
 class Pool:
     def __init__(self) -> None:
         self._waiting: dict[tuple[Address, int], SignedTransactionAPI] = {}
 
-    def add(self, transaction: SignedTransactionAPI, state: StateAPI) -> None:
+    def add(self, transaction: SignedTransactionAPI, state: StateAPI, prices: Prices) -> None:
         if self.find(transaction.hash) is not None:
             raise RpcError("already known")
-        _require_sound(transaction)
+        _require_sound(transaction, prices)
         _require_executable(transaction, state)
         replaced = self._waiting.get((transaction.sender, transaction.nonce))
         if replaced is not None and not _outbids(transaction, replaced):
@@ -50,15 +51,17 @@ class Pool:
         return [self._waiting[sender, nonces[sender].pop()] for sender, _ in self._waiting]
 
 
-def _require_sound(transaction: SignedTransactionAPI) -> None:
+def _require_sound(transaction: SignedTransactionAPI, prices: Prices) -> None:
     gas = transaction.gas
-    if gas > TRANSACTION_GAS_LIMIT:
-        raise RpcError(f"transaction gas limit too high (cap: {TRANSACTION_GAS_LIMIT}, tx: {gas})")
+    if (fee := gas * transaction.max_fee_per_gas) > FEE_MAX:
+        raise RpcError(f"tx fee ({fee / FEE_MAX:.2f} ether) exceeds the configured cap (1.00 ether)")
+    if gas > prices.transaction_gas_max:
+        raise RpcError(f"transaction gas limit too high (cap: {prices.transaction_gas_max}, tx: {gas})")
     if transaction.max_priority_fee_per_gas > transaction.max_fee_per_gas:
         raise RpcError("max priority fee per gas higher than max fee per gas")
     if gas < transaction.intrinsic_gas:
         raise RpcError(f"intrinsic gas too low: gas {gas}, minimum needed {transaction.intrinsic_gas}")
-    floor = data_floor_gas(transaction.data)
+    floor = prices.floor_gas(transaction.data)
     if gas < floor:
         raise RpcError(f"insufficient gas for floor data gas cost: gas {gas}, minimum needed {floor}")
 
