@@ -52,6 +52,7 @@ SAMPLES: list[n.Action] = [
     n.SwapClaim(OTHER, OTHER, OTHER, revealed=True),
     n.SwapRefund(OTHER, OTHER),
     n.LinkOpen(OTHER, peer_chain=OTHER, peer_key=OTHER, peer_account=OTHER, outbound=1, inbound=1),
+    n.LinkOpen(OTHER, peer_chain=OTHER, peer_key=OTHER, peer_account=OTHER, outbound=1, inbound=1, own_key=OTHER),
     n.LinkLimit(OTHER, peer_key=OTHER, outbound=1, inbound=1, fee_ppm=0),
     n.LinkAccept(OTHER, OTHER, None, least_cash=0, until=TIME),
     n.LinkConcede(OTHER, 1),

@@ -15,7 +15,7 @@ from test_encoding import NAMES
 
 ACTIONS_LEFT_OUT = {
     "sealed": "submit(sealed=True) makes it",
-    "delivery link.relay link.rekey link.catchUp link.conflict": "a relayer sends them",
+    "delivery link.relay link.rekey link.catchUp link.follow link.conflict": "a relayer sends them",
     "shard.register shard.approve shard.bond shard.unbond": "validators admit a shard",
     "shard.sign shard.attest shard.challenge shard.verdict shard.notice shard.payouts": "services check a shard",
     "book.create book.admit book.fund book.hedge book.sheet book.submit book.open": "the member runs a book",

@@ -29,10 +29,10 @@ final class LinkedPair {
 
   init(
     terms: LinkTerms = LinkedPair.terms, symbolsOfB: [String] = ["BTC", "ETH"], connects: Bool = true,
-    version: ProtocolVersion = ProtocolRules.newest.version
+    version: ProtocolVersion = ProtocolRules.newest.version, versionOfB: ProtocolVersion? = nil
   ) {
     a = SimulatedNetwork("a", clock: clock) { $0.version = version }
-    b = SimulatedNetwork("b", clock: clock, symbols: symbolsOfB) { $0.version = version }
+    b = SimulatedNetwork("b", clock: clock, symbols: symbolsOfB) { $0.version = versionOfB ?? version }
     id = open(subAccount: 1, terms: terms)
     if connects { relayAll() }
   }
@@ -79,7 +79,7 @@ final class LinkedPair {
 
   func plan(from source: SimulatedNetwork, to target: SimulatedNetwork) -> RelayRound.Outcome {
     guard let record = target.links.link(id) else { return .idle }
-    var round = RelayRound(link: id, recordAtTarget: record)
+    var round = RelayRound(link: id, recordAtTarget: record, under: target.house.rules)
     while let names = round.wanted { round.receive(source.certified(names)) }
     if let generation = round.wantedProof, let proof = source.committeeProof(generation) { round.receive(proof) }
     return round.outcome

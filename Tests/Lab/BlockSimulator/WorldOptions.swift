@@ -63,6 +63,8 @@ public enum Incident: Hashable, Sendable {
   case outage(hours: Int64)
   case rekey(network: Int)
   case validatorChange(network: Int)
+  /// From version 7 on: so many validators are replaced, each with a certified succession, before any relayer has seen the first.
+  case handOvers(network: Int, count: Int)
   /// A new validator and then a new key, so many times, before any relayer has seen the first of them.
   case missedCommittees(network: Int, count: Int)
   /// The shards' relayers stop for twelve steps.
@@ -135,6 +137,7 @@ public struct WorldOptions: Sendable {
       plan(.rekey(network: dice.number(in: anyNetwork)), percent: 30, steps: outage.step...outage.step)
     }
     for network in anyNetwork { plan(.upgrade(network: network), percent: 30) }
+    plan(.handOvers(network: dice.number(in: anyNetwork), count: dice.number(in: 1...3)), percent: 50)
     options.repeatUpgrades()
     return options
   }

@@ -20,7 +20,7 @@ public enum InterchainMark: String, Sendable, CaseIterable {
   case cashPacketsAccepted, positionPacketsAccepted, packetsExpired, packetsOverAllowance, packetsUnaccepted
   case packetsReturned, packetsConceded, forgedPacketsAccepted, forgedAnswersSettled
   case parcelsLiquidated, parcelsExpired, settlementPricesDiffering
-  case keysFollowed, keysNotFollowed, linksConflicted
+  case keysFollowed, keysNotFollowed, linksConflicted, handOvers, attacksWithRetiredKeys
   case shardDeposits, forcedActions, shardTrades, claimsPaid, shardCommitteeChanges
   case checkpointsAccepted, falseChallenges, liesByAttesters, replaysCrashed, validatorChangesInDisputes
   case mintingReverted, skippedOrdersReverted, forgedSignaturesReverted, forgedPricesReverted, skippedDepositsReverted

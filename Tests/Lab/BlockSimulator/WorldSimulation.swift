@@ -260,6 +260,7 @@ public final class WorldSimulation {
     for link in links { link.act() }
     for adversary in adversaries {
       if run.sometimes(15) { adversary.attack() }
+      if !run.isCalm { adversary.attackWithRetiredKeys() }
       if isForging, adversary.checker.route.source === sites.last, run.sometimes(30) { adversary.forge() }
     }
     for shard in shards { shard.act(beside: shards.first { $0 !== shard }) }
@@ -284,6 +285,10 @@ public final class WorldSimulation {
     case .validatorChange(let number):
       sites[number].network.replaceValidator(at: run.dice.number(in: 0...3))
       run.count(.validatorChanges)
+    case .handOvers(let number, let count):
+      guard sites[number].network.house.rules.retiresGroupKeys else { return }
+      for _ in 0..<count { sites[number].network.handOver(seat: run.dice.number(in: 0...3)) }
+      run.count(.handOvers)
     case .missedCommittees(let number, let count):
       for _ in 0..<count {
         begin(.validatorChange(network: number))

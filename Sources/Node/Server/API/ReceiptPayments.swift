@@ -156,7 +156,8 @@ struct ReceiptPayments {
 
   private static func source(of action: LinkAction, from sender: AccountID) -> Source? {
     switch action {
-    case .open(let account, _, _): recorded(.linkOpened, as: .linkFee, for: sender) { $0.account == account }
+    case .open(let account, _, _), .openAs(_, let account, _, _):
+      recorded(.linkOpened, as: .linkFee, for: sender) { $0.account == account }
     case .send(let transfer): .stated(Payment(.linkTransfer, transfer.amount, sender, to: transfer.recipient))
     case .concede(let link, let number):
       recorded(.packetConceded, as: .linkConcession) { $0.subject == link && $0.number == number }

@@ -100,7 +100,11 @@ class SwapRefund(Action):
 
 @dataclass(frozen=True)
 class LinkOpen(Action):
-    """Opens a sponsor's side of a link, and pays the opening fee. The sub-account `account` pays what arrives."""
+    """Opens a sponsor's side of a link, and pays the opening fee. The sub-account `account` pays what arrives.
+
+    `own_key` is the group key by which the other side names this network. Give it from protocol version 7 on, so that a
+    key which changes between the two openings makes no difference.
+    """
 
     account: str
     _: KW_ONLY
@@ -110,11 +114,15 @@ class LinkOpen(Action):
     outbound: Amount
     inbound: Amount
     fee_ppm: int = 0
+    own_key: str | None = None
 
     def _encode(self, names: Names) -> bytes:
         peer = hex32(self.peer_chain, "peer_chain") + hex32(self.peer_key, "peer_key")
         ends = account_bytes(self.account, "account") + peer + account_bytes(self.peer_account, "peer_account")
-        return _action(_LINK, 0, ends, _terms(self.outbound, self.inbound, self.fee_ppm))
+        terms = _terms(self.outbound, self.inbound, self.fee_ppm)
+        if self.own_key is None:
+            return _action(_LINK, 0, ends, terms)
+        return _action(_LINK, 11, hex32(self.own_key, "own_key"), ends, terms)
 
 
 @dataclass(frozen=True)

@@ -41,6 +41,17 @@ import Testing
     #expect(report.violations == [] && report[.shardCommitteeChanges] == 1)
   }
 
+  @Test(arguments: [ShardConduct.honest, .mints])
+  func `LINK-14: links and a shard carry on through hand-overs, and a fraud is still reverted`(conduct: ShardConduct) {
+    let incidents: [(Int, Incident)] = [
+      (14, .handOvers(network: 1, count: 1)), (22, .relayPause), (23, .handOvers(network: 0, count: 3)),
+    ]
+    let report = WorldSimulation.run(
+      WorldOptions(seed: 1, networks: 2, shards: [ShardOptions(conduct)], incidents: incidents))
+    #expect(report.violations == [] && report[.attacksWithRetiredKeys] > 0)
+    #expect(report[.keysFollowed] == 8 && report[.mintingReverted] == (conduct == .mints ? 1 : 0))
+  }
+
   @Test func `EXIT-1: a gap after a shard has halted reaches its default fund`() {
     let options = WorldOptions(seed: 1, networks: 1, shards: [ShardOptions(.halts)], incidents: [(22, .priceGap)])
     let report = WorldSimulation.run(options)

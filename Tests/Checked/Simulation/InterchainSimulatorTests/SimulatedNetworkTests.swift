@@ -38,7 +38,7 @@ import Wire
     #expect(pin.committee[2] == newcomer.publicKey)
     let succession = network.replaceGroupKey()
     try pin.verify(network.certified([.totals], at: records.height))
-    try pin.follow(succession, now: network.clock.now, scheme: network.scheme)
+    try pin.follow(succession, now: network.clock.now, scheme: network.scheme, under: .newest)
     try pin.verify(network.certified([.totals]))
     #expect(network.violations() == [])
   }
@@ -58,6 +58,7 @@ import Wire
     let newcomer = shard.replaceValidator(at: 3)
     for _ in 0..<32 { shard.makeBlock() }
     #expect(shard.validators[3].publicKey == newcomer.publicKey)
+    #expect(shard.value(.certifiedSuccession(1)) != nil)
     #expect(shard.violations() == [])
   }
 }

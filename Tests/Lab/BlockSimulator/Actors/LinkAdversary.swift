@@ -1,4 +1,4 @@
-// Attacks on one direction of a link: by an outsider, and by a source network that certifies what it likes.
+// Attacks on one direction of a link: by an outsider, by validators who have left, and by a source network that certifies what it likes.
 
 import Clearing
 import Execution
@@ -93,6 +93,27 @@ struct LinkAdversary {
 
   private func send(_ action: LinkAction, _ rule: String, _ name: String) {
     route.target.send(action.request, by: route.target.stranger, as: Site.Attack(rule, name))
+  }
+
+  // MARK: Validators who have left
+
+  /// LINK-14: they have kept their shares and identity keys, and the link has seen them hand over.
+  func attackWithRetiredKeys() {
+    guard checker.hasRetiredCommittee, let link = route.atTarget, let retired = source.retiredSigner(behind: link.pin)
+    else { return }
+    run.count(.attacksWithRetiredKeys)
+    let next = RecordName.packet(link.received, of: route.id)
+    let theft = RecordChange(table: next.table, key: next.key, value: PacketRecord(packet: loot()).wireBytes)
+    let records = source.forge([next], changing: [theft], signedBy: retired)
+    relay(records, "LINK-14", "a packet under a retired key")
+    let other = source.forge([], signedBy: retired).certificate
+    send(.conflict(route.id, records.certificate, other), "LINK-14", "a conflict under a retired key")
+    for oldKey in [retired.publicKey, link.pin.groupKey] {
+      let succession = source.forgeSuccession(from: oldKey, to: Self.key.publicKey, signedBy: retired)
+      send(.follow(route.id, succession), "LINK-14", "a succession that a retired key certified")
+    }
+    guard let signed = source.forgeSuccession(after: link.pin.generation, to: Self.key.publicKey) else { return }
+    send(.rekey(route.id, signed), "LINK-14", "a succession that a retired committee signed")
   }
 
   // MARK: A corrupt source

@@ -116,7 +116,7 @@ final class LinkTraffic {
     let source: SimulatedNetwork = route.source.network
     // Its node may be a block behind.
     let height: Height? = run.sometimes(5) && source.blocks.count > 1 ? source.height - 1 : nil
-    var round: RelayRound = RelayRound(link: route.id, recordAtTarget: link)
+    var round: RelayRound = RelayRound(link: route.id, recordAtTarget: link, under: route.target.network.house.rules)
     while let names = round.wanted { round.receive(source.certified(names, at: height)) }
     if let proof = source.committeeProof(round.wantedProof, for: route.target.network) { round.receive(proof) }
     switch round.outcome {

@@ -79,7 +79,8 @@ final class ShardCommittee {
     }
     guard run.step >= relayerDownUntil, !site.isHalted else { return }
     let home: HomeLink = shard.executor.system.tables.interchain.home
-    var round: DeliveryRound = DeliveryRound(shard: checker.id, home: home.record, pin: home.pin)
+    var round: DeliveryRound = DeliveryRound(
+      shard: checker.id, home: home.record, pin: home.pin, under: shard.house.rules)
     while let names = round.wanted { round.receive(anchor.network.certified(names)) }
     if let proof = anchor.network.committeeProof(round.wantedProof, for: shard) { round.receive(proof) }
     switch round.outcome {

@@ -52,6 +52,7 @@ final class ShardTraffic {
       if run.sometimes(8) { deposit(run.dice.number(in: 1...dollars(9_000)), by: run.dice.pick(traders)) }
       if run.sometimes(anchor.network.feeds.allSatisfy { $0 == .live } ? 10 : 50) { force() }
       if run.sometimes(30) { attack(beside: other) }
+      if !run.isCalm { attackWithRetiredKey() }
     }
     committee.act()
     guards.act()
@@ -119,13 +120,8 @@ final class ShardTraffic {
     (checkpoint.number, checkpoint.predecessor) = (checkpoint.number + 1, checkpoint.hash)
     switch run.dice.number(in: 0...6) {
     case 0:
-      let gift: HomeMessage = HomeMessage(
-        sentAt: source.clock.now, body: .deposit(owner: site.stranger.account, amount: 1))
-      let records: CertifiedRecords = source.forge(
-        [.totals, .priceBulletin, .priceHistory, name],
-        changing: [RecordChange(table: name.table, key: name.key, value: gift.wireBytes)],
-        signedBy: SimulatedNetwork.key("adversary"))
-      deliver(records, "a deposit that the anchor has not certified")
+      deliver(
+        gift(as: name, signedBy: SimulatedNetwork.key("adversary")), "a deposit that the anchor has not certified")
     case 1:
       guard let other else { return }
       deliver(
@@ -147,6 +143,29 @@ final class ShardTraffic {
       checkpoint.chain = source.chain
       send(.sign(checkpoint), "SHARD-4", "a checkpoint of an unknown shard")
     }
+  }
+
+  /// LINK-14: the anchor's former validators mint on the shard, take over its pin, and start its halt clock.
+  private func attackWithRetiredKey() {
+    let (source, home) = (anchor.network, shard.interchain.home)
+    guard let pin = home.pin, let retired = source.retiredSigner(behind: pin) else { return }
+    run.count(.attacksWithRetiredKeys)
+    let next = home.record.messagesExecuted
+    let name = RecordName.homeMessage(checker.id, number: next)
+    deliver(gift(as: name, signedBy: retired), "a deposit under a retired key")
+    let succession = source.forgeSuccession(from: pin.groupKey, to: site.stranger.publicKey, signedBy: retired)
+    site.send(
+      ShardDelivery.follow(succession).request, by: shard.validators[0],
+      as: Site.Attack("LINK-14", "a succession that a retired key certified"))
+    let proof = source.forge([name], signedBy: retired)
+    send(.notice(shard: checker.id, number: next, proof), "SHARD-10", "a notice under a retired key")
+  }
+
+  private func gift(as name: RecordName, signedBy key: SigningKey) -> CertifiedRecords {
+    let gift = HomeMessage(sentAt: shard.clock.now, body: .deposit(owner: site.stranger.account, amount: 1))
+    return anchor.network.forge(
+      [.totals, .priceBulletin, .priceHistory, name],
+      changing: [RecordChange(table: name.table, key: name.key, value: gift.wireBytes)], signedBy: key)
   }
 
   private func deliver(_ records: CertifiedRecords, _ name: String) {

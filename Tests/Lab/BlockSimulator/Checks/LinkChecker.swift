@@ -60,6 +60,8 @@ final class LinkChecker {
   var acceptances: [(recipient: AccountID, terms: LinkAcceptance)] = []
   /// LINK-13: whether the source ran version 3 when this step began.
   var expectsStalls: Bool = false
+  /// LINK-14: whether the target followed its last succession under version 7.
+  private(set) var hasRetiredCommittee: Bool = false
 
   private let run: Run
   private var answers: [(packet: Digest, isAccepted: Bool)] = []
@@ -105,13 +107,16 @@ final class LinkChecker {
     case (.linkStopped, false):
       Self.stop(&target, by: event)
       if target.isConflicted { run.count(.linksConflicted) }
-    case (.linkRekeyed, true): source.frozenUntil = header.timestamp + Duration64.day
+    case (.linkRekeyed, true):
+      if !site.network.house.rules.retiresGroupKeys { source.frozenUntil = header.timestamp + Duration64.day }
     case (.linkRekeyed, false):
-      target.frozenUntil = header.timestamp + Duration64.day
+      hasRetiredCommittee = site.network.house.rules.retiresGroupKeys
+      if !hasRetiredCommittee { target.frozenUntil = header.timestamp + Duration64.day }
       let isGenuine: Bool = route.source.network.groupSigners.contains { $0.publicKey.words == event.detail.words }
       run.require(isGenuine, "LINK-11", "a link follows a key that its peer never had")
       let age: Timestamp = header.timestamp - (route.atTarget?.pin.time ?? 0)
-      run.require(age < Duration64.day, "LINK-11", "a stale pin followed a succession")
+      let isCertified = hasRetiredCommittee && route.source.network.isCertified(UInt32(clamping: event.number))
+      run.require(age < Duration64.day || isCertified, "LINK-11", "a stale pin followed a succession")
       run.count(.keysFollowed)
     default: break
     }

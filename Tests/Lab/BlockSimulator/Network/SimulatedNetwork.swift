@@ -239,9 +239,12 @@ public final class SimulatedNetwork {
     clock.now += Self.blockTime
     observe()
     let entries: [[UInt8]] = ceremonies.entries(for: executor.system.keys, signers: signers) + queue
-    let own = sealers.entries(
+    var own = sealers.entries(
       for: executor.system.sealingKeys, batch: executor.sealing?.batch, bundles: bundles, members: validators,
       at: ChainMoment(height: height, time: clock.now))
+    let retirement = ceremonies.retirementEntries(
+      for: executor.system.keys, members: validators, prove: certifiedSuccession(from:))
+    if !retirement.isEmpty { own = own.isEmpty ? retirement : zip(own, retirement).map { $0 + $1 } }
     let before = witness == nil ? nil : executor
     var next: ChainTip = tip
     var (proposal, ordered, batches): (Proposal, OrderedBlock, [HeldBatch]) = next.propose(
@@ -357,8 +360,36 @@ public final class SimulatedNetwork {
 
   /// REKEY-2: a new key with its signed succession. Makes the block that activates it and the first one that it certifies.
   @discardableResult public func replaceGroupKey() -> KeySuccession {
+    let succession = recordSuccession(activatedAt: height + 1)
+    installGroupKey(validators: committee.keys)
+    makeBlock()
+    makeBlock()
+    return succession
+  }
+
+  /// REKEY-5, on a network that is no shard: a seat changes hands, and the old key certifies a fresh one. Makes the block that
+  /// names the new key, the old committee's last block and the new one's first.
+  @discardableResult public func handOver(seat: Int = 0) -> CertifiedSuccession {
+    drainEnvelopes()
+    let oldKey = groupKey
+    let next = NextKeyRecord(newKey: nextGroupSigner.publicKey, generation: executor.system.keys.generation + 1)
+    overwrite([RecordChange(table: NextKeyRecord.table, key: oldKey.bytes, value: next.wireBytes)])
+    makeBlock()
+    let certified = certifiedSuccession(from: oldKey)
+    makeBlock()
+    let name = RecordName.certifiedSuccession(next.generation)
+    history.overwrite([RecordChange(table: name.table, key: name.key, value: certified.wireBytes)])
+    recordSuccession(activatedAt: height)
+    replaceValidator(at: seat)
+    return certified
+  }
+
+  private var nextGroupSigner: SigningKey { Self.key("\(name) group \(groupSigners.count)") }
+
+  /// Begins the next seeded key, for which a quorum of the committee signs. The caller installs it.
+  @discardableResult private func recordSuccession(activatedAt: Height) -> KeySuccession {
     let (oldKey, generation): (PublicKey, UInt32) = (groupKey, executor.system.keys.generation + 1)
-    groupSigners.append(Self.key("\(name) group \(groupSigners.count)"))
+    groupSigners.append(nextGroupSigner)
     var succession: KeySuccession = KeySuccession(
       generation: generation, oldKey: oldKey, newKey: groupKey, height: height, committee: committee.keys)
     let message: [UInt8] = succession.signingBytes(chain: chain)
@@ -368,11 +399,8 @@ public final class SimulatedNetwork {
     history.overwrite([
       RecordChange(
         table: executor.system.tables.successions.id, key: GenerationKey(generation).wireBytes,
-        value: ActivatedSuccession(succession, activatedAt: height + 1).wireBytes)
+        value: ActivatedSuccession(succession, activatedAt: activatedAt).wireBytes)
     ])
-    installGroupKey(validators: committee.keys)
-    makeBlock()
-    makeBlock()
     return succession
   }
 

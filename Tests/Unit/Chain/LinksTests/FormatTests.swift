@@ -26,8 +26,10 @@ import Wire
       .relay(pair.id, pair.packets(0, 1)), .rekey(pair.id, pair.b.replaceGroupKey()),
       .conflict(pair.id, certificate, certificate), .concede(pair.id, number: 3), .collect(parcel: pair.desk),
       .catchUp(pair.id, pair.b.replaceGroupKey(), try #require(pair.b.committeeProof(2))),
+      .follow(pair.id, pair.b.handOver()),
+      .openAs(groupKey: pair.a.groupKey, account: pair.desk, peer: pair.b.end(pair.desk), terms: LinkedPair.terms),
     ]
-    #expect(actions.map { $0.wireBytes[0] } == Array(0...9))
+    #expect(actions.map { $0.wireBytes[0] } == Array(0...11))
     for action in actions { try expectCanonical(action) }
     try expectCanonical(try pair.link(on: pair.a))
     try expectCanonical(try #require(pair.a.links.packet(0, of: pair.id)))

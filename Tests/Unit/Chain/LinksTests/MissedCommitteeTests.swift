@@ -28,7 +28,7 @@ import Threshold
     pair.relayAll()
     #expect(try pair.link(on: pair.a).pin.groupKey == pair.b.groupKey)
     #expect(pair.a.cash(.escrow) == 0 && pair.b.gain(pair.bob) == dollars(3_500))
-    #expect(try pair.link(on: pair.a).allowances(at: .max).outbound.perDay == 0)
+    #expect(try pair.link(on: pair.a).allowances(at: .max).outbound.perDay == LinkedPair.terms.outbound)
     pair.a.restart()
     pair.expectSound()
   }

@@ -94,8 +94,9 @@ import Wire
     pair.expectSound()
   }
 
-  @Test func `LINK-11: packets in transit settle under a replaced key, and the sponsor confirms it`() throws {
-    let pair = LinkedPair()
+  @Test func `LINK-11: packets in transit settle under a replaced key, which the sponsor confirms in version 6`() throws
+  {
+    let pair = LinkedPair(version: 6)
     pair.send(dollars(1))
     pair.relay(from: pair.a, to: pair.b)
     pair.send(dollars(2))
@@ -119,8 +120,8 @@ import Wire
     pair.expectSound()
   }
 
-  @Test func `LINK-11: successions of the source cancel a pending raise, and its packets are refunded`() throws {
-    let pair = LinkedPair()
+  @Test func `LINK-11: in version 6, successions of the source cancel a raise, and its packets are refunded`() throws {
+    let pair = LinkedPair(version: 6)
     let higher = LinkTerms(outbound: dollars(300_000), inbound: dollars(300_000))
     #expect(pair.b.run(.limit(pair.id, terms: higher, peerKey: pair.a.groupKey), by: pair.sponsor) == nil)
     pair.send(dollars(4))

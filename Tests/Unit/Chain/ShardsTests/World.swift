@@ -91,7 +91,7 @@ final class World {
   // MARK: Deliveries
 
   func plan() -> DeliveryRound.Outcome {
-    var round = DeliveryRound(shard: id, home: home.record, pin: home.pin)
+    var round = DeliveryRound(shard: id, home: home.record, pin: home.pin, under: shard.house.rules)
     while let names = round.wanted { round.receive(anchor.certified(names)) }
     if let generation = round.wantedProof, let proof = anchor.committeeProof(generation) { round.receive(proof) }
     return round.outcome
