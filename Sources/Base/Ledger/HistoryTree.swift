@@ -16,10 +16,10 @@ public struct HistoryTree: Hashable, Sendable {
 
   /// Adds a block hash as the next leaf.
   public mutating func append(_ block: Digest) {
-    var node = Blake2b.hashPair(tag: 0, block, .zero)
+    var node = Self.leaf(block)
     var carry = count
     while carry & 1 == 1, let left = peaks.popLast() {
-      node = Blake2b.hashPair(tag: 1, left, node)
+      node = Self.node(left, node)
       carry >>= 1
     }
     peaks.append(node)
@@ -38,8 +38,23 @@ public struct HistoryTree: Hashable, Sendable {
   /// The peaks folded from the smallest to the tallest, bound to the count; zero for no leaf.
   public var root: Digest {
     guard var folded = peaks.last else { return .zero }
-    for peak in peaks.dropLast().reversed() { folded = Blake2b.hashPair(tag: 1, peak, folded) }
-    return Blake2b.hashPair(tag: 2, folded, Digest(words: (count, 0, 0, 0)))
+    for peak in peaks.dropLast().reversed() { folded = Self.node(peak, folded) }
+    return Self.root(top: folded, count: count)
+  }
+
+  /// The range over the first `leaves`; nil unless a peak ends there, since others cannot be told any more.
+  public func prefix(_ leaves: UInt64) -> HistoryTree? {
+    guard leaves == 0 || (leaves <= count && (count - leaves) >> leaves.trailingZeroBitCount == 0) else { return nil }
+    var earlier = self
+    earlier.count = leaves
+    earlier.peaks = Array(peaks.prefix(leaves.nonzeroBitCount))
+    return earlier
+  }
+
+  static func leaf(_ block: Digest) -> Digest { Blake2b.hashPair(tag: 0, block, .zero) }
+  static func node(_ left: Digest, _ right: Digest) -> Digest { Blake2b.hashPair(tag: 1, left, right) }
+  static func root(top: Digest, count: UInt64) -> Digest {
+    Blake2b.hashPair(tag: 2, top, Digest(words: (count, 0, 0, 0)))
   }
 }
 

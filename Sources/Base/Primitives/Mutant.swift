@@ -133,6 +133,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
   case unpaidDebitForgiven, heldWithdrawalPaysDebtor
+  // Proofs of the past.
+  case historyRootUnchecked
   // Backups.
   case backupVouchesForItself, backupSignerUnchecked
   // Repair.

@@ -814,14 +814,11 @@ public struct BlockDocument: Codable, Sendable {
 /// The certificate that covers the block, and the headers from the block's own up to the certified one. There are no
 /// headers if the block has its own certificate.
 public struct BlockProofDocument: Codable, Sendable {
-  /// Canonical bytes from the block's own header to the one before the certificate's; none where that is the block's own.
+  /// Canonical bytes from the block's own header on; none if that is the certificate's.
   public var headers: [HexText]
+  /// Absent if the last of the headers is the parent of the certificate's.
+  public var history: HistoryPathDocument?
   public var certificate: CertificateDocument
-
-  public init(headers: [String], certificate: CertificateDocument) {
-    self.headers = headers
-    self.certificate = certificate
-  }
 }
 
 /// Present only in a receipt proof: the receipt's Merkle path to the state root.
@@ -838,6 +835,8 @@ public struct ReceiptInclusionDocument: Codable, Sendable {
   public var signed: HexText?
   /// Only in earlierReceipt: the headers that lead up to the certified one.
   public var headers: [HexText]?
+  /// Absent if the last of the headers is the parent of the certified one.
+  public var history: HistoryPathDocument?
   /// Only if no header names the root after the receipt's block: the record of recent roots in the state at height.
   public var roots: Roots?
 

@@ -24,14 +24,15 @@ extension CertificateDocument {
       view: certificate.view, votes: [], certificate: nil, receipt: nil)
   }
 
-  /// Makes it the proof of a receipt.
-  public mutating func add(_ inclusion: ReceiptInclusion) {
+  /// Makes it the proof of a receipt. `ancestry` begins with the header that vouches for the receipt's state root.
+  public mutating func add(_ inclusion: ReceiptInclusion, through ancestry: Ancestry = Ancestry()) {
     var document = ReceiptInclusionDocument(
       outcome: Hex.encode(inclusion.outcome), record: Hex.encode(inclusion.record.wireBytes),
       recordPath: Hex.encode(inclusion.recordPath.wireBytes), path: inclusion.path.map(\.hex),
       signed: inclusion.signed.map { Hex.encode($0) })
     guard inclusion.record.height != height else { return receipt = document }
-    document.headers = inclusion.headers.map { Hex.encode($0.wireBytes) }
+    document.headers = ancestry.headers.map { Hex.encode($0.wireBytes) }
+    document.history = ancestry.history.map { HistoryPathDocument($0) }
     document.roots = inclusion.roots.map {
       ReceiptInclusionDocument.Roots(
         height: $0.height, value: Hex.encode($0.record.wireBytes), path: Hex.encode($0.path.wireBytes))
@@ -53,6 +54,12 @@ extension CertificateDocument {
 }
 
 extension BlockProofDocument {
-  /// Most headers between a block and the certificate that covers it.
+  /// Most headers that a node lists between a block and its certificate, if it can give a history path instead.
   public static let headersMax = 128
+
+  public init(_ ancestry: Ancestry, certificate: CertificateDocument) {
+    headers = ancestry.headers.map { Hex.encode($0.wireBytes) }
+    history = ancestry.history.map { HistoryPathDocument($0) }
+    self.certificate = certificate
+  }
 }

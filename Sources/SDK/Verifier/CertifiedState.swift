@@ -93,25 +93,6 @@ struct CertifiedState {
     self.expected = .object(members)
   }
 
-  /// Follows `headers`, which are printed at `field`, down from the certified header. Gives the lowest header, and the state
-  /// roots that the certificate and all these headers name (CONS-15).
-  func ancestry(
-    _ headers: [JSONValue], at field: String, chain: Digest
-  ) throws(ProofFault) -> (lowest: Header, roots: [Height: Digest]) {
-    var lowest = header
-    var roots = [header.executedHeight: header.executedRoot]
-    for place in headers.indices.reversed() {
-      let parent: Header = try Self.decode(["header": headers[place]], "header", "header")
-      guard parent.hash(chain: chain) == lowest.parentHash else {
-        throw ProofFault("\(field).\(place) is not the parent of the block after it")
-      }
-      lowest = parent
-      roots[parent.executedHeight] = parent.executedRoot
-    }
-    roots[header.height] = stateRoot
-    return (lowest, roots)
-  }
-
   static func decode<Value: WireDecodable>(
     _ document: JSONValue, _ field: String, _ name: String
   ) throws(ProofFault) -> Value {

@@ -1,5 +1,4 @@
-// A printed block, verified: the certificate of its own state or of a later one, and the headers between, each of which
-// names the one before.
+// A printed block, verified: the certificate of its own state or of a later one, and the headers that lead to it.
 
 import APIModel
 import Consensus
@@ -12,18 +11,19 @@ extension ProofVerifier {
     guard let proof = document["proof"], proof != .null else {
       throw ProofFault("the block has no proof; request it with --proof")
     }
-    guard let certificate = proof["certificate"], let headers = proof["headers"]?.array,
-      headers.count <= BlockProofDocument.headersMax
-    else { throw ProofFault("proof.certificate is missing, or proof.headers is not a list of headers") }
+    guard let certificate = proof["certificate"] else { throw ProofFault("proof.certificate is missing") }
     let certified = try CertifiedState(certificate, verifier: self)
-    let (header, roots) = try certified.ancestry(headers, at: "proof.headers", chain: chain)
-    let root = roots[header.height]
+    let ancestry = try ProvenAncestry(proof, at: "proof", below: certified, chain: chain)
+    let header = ancestry.lowest
+    let root = ancestry.roots[header.height]
+    var expectedProof = ["certificate": certified.expected]
+    for member in ["headers", "history"] { expectedProof[member] = proof[member] }
     var expected: [String: JSONValue] = [
       "height": JSONValue(ordinal: header.height), "hash": .string(header.hash(chain: chain).hex),
       "parent": .string(header.parentHash.hex), "timestamp": .string(ISO8601.format(header.timestamp)),
       "view": JSONValue(ordinal: header.view), "leader": .integer(Int64(header.leader)),
       "leaderBy": .string(LeaderChoice(isElected: header.isCandidate).rawValue),
-      "proof": ["certificate": certified.expected, "headers": .array(headers)],
+      "proof": .object(expectedProof),
     ]
     expected["stateRoot"] = root.map { .string($0.hex) }
     var report = try report(

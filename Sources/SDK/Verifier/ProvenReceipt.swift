@@ -69,10 +69,7 @@ enum ProvenReceipt {
   private static func root(
     at height: Height, by inclusion: JSONValue, below certified: CertifiedState, chain: Digest
   ) throws(ProofFault) -> Digest {
-    guard let headers = inclusion["headers"]?.array, headers.count <= ReceiptInclusion.headersMax else {
-      throw ProofFault("proof.earlierReceipt.headers is not a list of headers")
-    }
-    let named = try certified.ancestry(headers, at: "proof.earlierReceipt.headers", chain: chain).roots
+    let named = try ProvenAncestry(inclusion, at: "proof.earlierReceipt", below: certified, chain: chain).roots
     var found = named[height]
     if let printed = inclusion["roots"] {
       let record: RecentRootsRecord = try CertifiedState.decode(printed, "value", "record of recent roots")

@@ -237,6 +237,7 @@ extension LMDBStore {
         if let block = try self.remove(height, in: transaction) { try unindex(block) }
       }
       try CutOffNotes(transaction: transaction).prune(below: end)
+      try HistoryMarkNotes(transaction: transaction).prune(below: end)
       try transaction.put(.meta, Key.first, StoredHeight(end).wireBytes)
       return Int(end - first)
     }

@@ -25,7 +25,7 @@ public struct LedgerRepair {
   /// Whether the damage is gone: repaired, overwritten, pruned or readable again. Removes damaged entries that no block needs.
   public func isHealed(_ site: DamageLog.Site) throws(StoreError) -> Bool {
     if let (table, key) = site.entry {
-      if Schema.byHeight.contains(table) || table == .notes && CutOffNotes.isOne(key) {
+      if Schema.byHeight.contains(table) || table == .notes && (CutOffNotes.isOne(key) || HistoryMarkNotes.isOne(key)) {
         try removeIfDamaged(table, key)
       }
       return try store.environment.read { (view) throws(StoreError) in try view.isWhole(table, key) }

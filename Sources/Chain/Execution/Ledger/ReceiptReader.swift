@@ -55,26 +55,24 @@ public struct ReceiptReader: Sendable {
 
   // MARK: Proofs
 
-  /// `certified` is the lowest height with a certificate that is not below `height`. Nil if the ledger has nothing that vouches
+  /// `certified` is a height with a certificate that is not below `height`. Nil if the ledger has nothing that vouches
   /// for the root, which before version 3 can stay so.
   public func route(to height: Height, certified: Height) throws(StoreError) -> Route? {
     if certified == height { return Route(height: height, roots: nil) }
     if let roots = try roots(at: certified, holding: height) { return Route(height: certified, roots: roots) }
     // CONS-15: the last of these names a later root than that of `height`.
     for next in height + 1...height + ConsensusLimits.executionLag + 1 {
-      guard let named = try header(at: next)?.executedHeight else { return nil }
+      guard let named = try store.header(at: next)?.executedHeight else { return nil }
       if named == height { return Route(height: next, roots: nil) }
       if let roots = try roots(at: named, holding: height) { return Route(height: next, roots: roots) }
     }
     return nil
   }
 
-  /// For the certificate of `certified`. Nil if that is out of reach, or a block on the way is not in the ledger.
-  public func inclusion(
-    of place: TransactionPlace, by route: Route, certified: Height
-  ) throws(StoreError) -> ReceiptInclusion? {
+  /// Nil if the receipt is not in the ledger. An `Ancestry` leads on from the route's block to a later certificate.
+  public func inclusion(of place: TransactionPlace, by route: Route) throws(StoreError) -> ReceiptInclusion? {
     let index = Int(place.index)
-    guard let count = certified.subtracting(route.height), count <= ReceiptInclusion.headersMax,
+    guard
       let block = try store.block(at: place.height), let events = try store.events(at: place.height),
       index < block.receipts.count, let recordPath = Self.paths(of: block)?.record
     else { return nil }
@@ -91,15 +89,7 @@ public struct ReceiptReader: Sendable {
       inclusion.signed = try signedBytes(of: outcome, in: block)
     }
     inclusion.roots = route.roots
-    for height in route.height..<certified {
-      guard let header = try header(at: height) else { return nil }
-      inclusion.headers.append(header)
-    }
     return inclusion
-  }
-
-  private func header(at height: Height) throws(StoreError) -> Header? {
-    try store.block(at: height).flatMap { try? WireReader.decode(Proposal.self, from: $0.proposal) }?.header
   }
 
   private func roots(at state: Height, holding height: Height) throws(StoreError) -> ReceiptInclusion.RecentRoots? {

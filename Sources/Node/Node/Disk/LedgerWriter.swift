@@ -65,6 +65,7 @@ public final class LedgerWriter: @unchecked Sendable {
     let (before, used): (Int, Int) = (try store.footprint().live, try store.usage().used)
     var noted: LedgerCommit = commit
     noted.keepCertifiedState(of: store)
+    noted.addHistoryMarks(following: store)
     if meter == nil { meter = try? GrowthMeter.read(from: store) }
     noted.meta[GrowthMeter.note] = meter?.wireBytes
     if let trend = survey(at: commit.blocks.last?.timestamp) { noted.meta[FreeSpaceTrend.note] = trend.wireBytes }

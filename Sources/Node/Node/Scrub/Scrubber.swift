@@ -2,6 +2,7 @@
 // of docs/spec/operations/storage.md).
 
 import Dispatch
+import Execution
 import Ledger
 public import Logging
 import Platform
@@ -40,6 +41,8 @@ public final class Scrubber: Sendable {
   /// The thread works this long at a time, which is little beside a block's finality.
   private static let slice: Instant = Duration64.millisecond / 4
   private static let pauseMax: Instant = 5 * Duration64.second
+  /// Old receipts have no proofs until their history marks are there, so this work does not wait for `ledger.scrub_percent`.
+  private static let backfillPercent: Int64 = 25
   private static let secondsBetweenPasses: Int = 60
   /// Keeps an observer within what validators let it ask.
   private static let repairPause: Instant = 20 * Duration64.millisecond
@@ -59,7 +62,7 @@ public final class Scrubber: Sendable {
       var healer = LedgerHealer(host: host, genesis: setup.genesis, log: log)
       var accountRetries = RetrySchedule()
       var hasLoggedRemedy = false
-      run(percent: setup.configuration.ledger.scrubPercent) {
+      run(percent: setup.configuration.ledger.scrubPercent, base: setup.genesis.base, log: log) {
         surviving { try healer.heal { sleep(Self.repairPause) } }
         let lost = healer.lostBlocks
         state.withLock { $0.lostBlocks = lost }
@@ -88,7 +91,8 @@ public final class Scrubber: Sendable {
 
   // MARK: Scrubbing
 
-  private func run(percent: Int64, heal: () -> Void) {
+  private func run(percent: Int64, base: Height, log: Logger, heal: () -> Void) {
+    deriveHistoryMarks(percent: Self.backfillPercent, base: base, log: log, heal)
     var secondsLeft = 0
     while sleep(Duration64.second) {
       heal()
@@ -99,16 +103,37 @@ public final class Scrubber: Sendable {
         var key: [UInt8]? = []
         pace(percent, heal) {
           key = key.flatMap(accounts.scrub(from:))
-          return key != nil
+          return counted(key != nil)
         }
       }
       surviving {
         var scrub = try LedgerScrub(store)
-        try pace(percent, heal) { try scrub.step() }
+        try pace(percent, heal) { counted(try scrub.step()) }
       }
       heal()
+      deriveHistoryMarks(percent: percent, base: base, log: log, heal)
       state.withLock { $0.passes += 1 }
       secondsLeft = Self.secondsBetweenPasses
+    }
+  }
+
+  /// Passes on whether the scrub has made another step, and counts it.
+  private func counted(_ hasStepped: Bool) -> Bool {
+    if hasStepped { state.withLock { $0.steps += 1 } }
+    return hasStepped
+  }
+
+  /// PROOF-6: supplies the marks that an earlier release did not write, or that damage has cost.
+  private func deriveHistoryMarks(percent: Int64, base: Height, log: Logger, _ heal: () -> Void) {
+    surviving {
+      var backfill = try HistoryBackfill(store, base: base)
+      try pace(percent, heal) {
+        let before = backfill.derived
+        let continues = try backfill.step()
+        if before == 0, backfill.derived > 0 { log.notice("indexing old blocks for their proofs") }
+        if !continues, before > 0 { log.notice("old blocks are indexed", metadata: ["marks": "\(before)"]) }
+        return continues
+      }
     }
   }
 
@@ -117,7 +142,6 @@ public final class Scrubber: Sendable {
   private func pace(_ percent: Int64, _ heal: () -> Void, step: () throws -> Bool) rethrows {
     var (began, healed) = (Clock.monotonic, Clock.monotonic)
     while try step() {
-      state.withLock { $0.steps += 1 }
       let worked = Clock.monotonic - began
       guard worked >= Self.slice else { continue }
       guard sleep(min(Self.pauseMax, worked * (100 - percent) / max(1, percent))) else { return }

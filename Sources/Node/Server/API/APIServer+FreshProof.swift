@@ -26,7 +26,7 @@ extension APIServer {
     let receipts = ReceiptReader(
       store: LedgerView(host.store, adding: blocks), underlyings: info.genesis.market.underlyings)
     guard let route = try receipts.route(to: height, certified: height),
-      let inclusion = try receipts.inclusion(of: place, by: route, certified: height)
+      let inclusion = try receipts.inclusion(of: place, by: route)
     else { return nil }
     var document = CertificateDocument(
       certificate, header: block.proposal.header, chain: info.genesis.chain, groupKey: groupKey)

@@ -17,8 +17,6 @@ import Wire
 extension APIServer {
   private var storedHeight: Height { (try? host.store.head())?.height ?? 0 }
 
-  private var receipts: ReceiptReader { ReceiptReader(store: host.store, underlyings: info.genesis.market.underlyings) }
-
   /// ANSWER-4: the ledger with the final blocks that it lacks. They wait for a quorum's votes on their state, which after a halt
   /// never come.
   func finalLedger() async throws -> LedgerView {
@@ -107,20 +105,6 @@ extension APIServer {
     return APIResponse.json(document)
   }
 
-  /// The certificate that covers a block, and the headers on the way to it.
-  private func blockProof(_ height: Height) async throws -> BlockProofDocument {
-    guard let certificate = try await proof(of: height),
-      (height...height + Height(BlockProofDocument.headersMax)).contains(certificate.height)
-    else { throw Self.notCertified(height) }
-    let headers = try (height..<certificate.height).map { height in
-      guard let stored = try host.store.block(at: height),
-        let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal)
-      else { throw missing("block \(height)") }
-      return Hex.encode(proposal.header.wireBytes)
-    }
-    return BlockProofDocument(headers: headers, certificate: certificate)
-  }
-
   private func genesisBlock(_ height: Height) -> BlockDocument {
     let root = (try? host.store.block(at: height))?.flatMap { $0.stateRoot.hex } ?? ""
     return BlockDocument(
@@ -185,7 +169,6 @@ extension APIServer {
 
   func certificate(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let withVotes = try request.uri.queryParameters.flag("votes")
-    // A certificate is its own proof.
     let options = try options(request)
     func respond(_ stored: StoredCertificate) throws -> Response {
       var document = try certificateDocument(stored, withVotes: withVotes)
@@ -194,10 +177,13 @@ extension APIServer {
     }
     if context.text("height") == "latest" {
       try await reachLedger(options)
+      try await awaitPresentKey(above: try host.store.latestCertificate()?.height ?? 0)
       guard let stored = try host.store.latestCertificate() else { throw missing("a certificate") }
       return try respond(stored)
     }
-    let height = try await height(context, options)
+    var height = try await height(context, options)
+    // PROOF-5: a retired key's certificate is a record of the past, and proves nothing.
+    if options.wantsProof { height = try await awaitPresentKey(above: height) ?? height }
     try await reachLedger(options, isFound: try host.store.certificate(covering: height) != nil)
     // TSS-11: the newest blocks may still be waiting for a signed one above them.
     if let latest = try host.store.latestCertificate(), latest.height < height, height <= storedHeight,
@@ -210,6 +196,16 @@ extension APIServer {
       throw missing("a certificate for height \(height)")
     }
     return try respond(stored)
+  }
+
+  /// `startOfPresentKey`, once the ledger has that key's first certificate.
+  @discardableResult private func awaitPresentKey(above height: Height) async throws -> Height? {
+    guard let start = try await startOfPresentKey(above: height) else { return nil }
+    if try host.store.certificate(covering: start) == nil {
+      _ = try await proof(of: start)
+      await host.flushLedger()
+    }
+    return start
   }
 
   func certificateDocument(_ stored: StoredCertificate, withVotes: Bool = false) throws -> CertificateDocument {
@@ -239,26 +235,6 @@ extension APIServer {
 
   private func damagedCertificate(_ height: Height) -> StoreError {
     StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
-  }
-
-  /// The receipt's way to the certificate of its height or a later one (PROOF-1). Nil if there is no certificate or no way to it:
-  /// a certificate alone proves the block, but not what it did (PROOF-4).
-  func receiptProof(_ height: Height, _ index: Int) async throws -> CertificateDocument? {
-    guard await host.waitProven(height, timeout: Self.readTimeout) else { return nil }
-    let place = TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index))
-    if let fresh = try await freshProof(of: place) { return fresh }
-    guard let covering = try await proof(of: height) else { return nil }
-    guard covering.height > height else { return try await prove(place, covering: covering) }
-    return try await offLoop { try await prove(place, covering: covering) }
-  }
-
-  private func prove(_ place: TransactionPlace, covering: CertificateDocument) async throws -> CertificateDocument? {
-    guard let route = try receipts.route(to: place.height, certified: covering.height),
-      var document = route.height <= covering.height ? covering : try await proof(of: route.height),
-      let inclusion = try receipts.inclusion(of: place, by: route, certified: document.height)
-    else { return nil }
-    document.add(inclusion)
-    return document
   }
 
   /// A height of the path, or the last stored one for "latest".

@@ -49,7 +49,7 @@ import Wire
       let covering = try #require(try store.certificate(covering: receipt.height))
       let route = try #require(try reader.route(to: receipt.height, certified: covering.height))
       let place = TransactionPlace(height: receipt.height, index: receipt.index)
-      let proof = try #require(try reader.inclusion(of: place, by: route, certified: covering.height))
+      let proof = try #require(try reader.inclusion(of: place, by: route))
       #expect(
         proof.recordPath.verify(
           root: receipt.stateRoot, table: BlockRecord.table, key: SystemKey().wireBytes, value: proof.record.wireBytes))

@@ -335,6 +335,7 @@ extension Mutant {
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)
+    case .historyRootUnchecked: .script(rewrittenPast)
     case .clockJumpFollowed: .script(sharedClockJump)
     default:
       InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)

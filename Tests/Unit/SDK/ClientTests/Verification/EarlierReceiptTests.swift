@@ -2,105 +2,15 @@
 
 import APIModel
 import Clearing
-import Consensus
 import Execution
 import Gossip
 import Ledger
 import Platform
 import Primitives
 import ProofFixtures
-import Sodium
 import Testing
-import Threshold
 import Verifier
 import Wire
-
-/// A ledger whose leaders execute as far behind as a test wants. Each block has two receipts.
-private final class LaggingChain {
-  let verifier: ProofVerifier
-  let reader: ReceiptReader
-  let store: InMemoryStore
-  private let genesis: Genesis
-  private let group: SigningKey
-  private var executor: BlockExecutor
-  private var headers: [Header]
-  private var roots: [Digest]
-
-  /// `named`: for each block from 1 on, the height whose root its header names.
-  init(version: ProtocolVersion = newestProtocolVersion, named: [Height]) throws {
-    let fixture = try ProofFixture()
-    var genesis = fixture.genesis
-    genesis.version = version
-    let store = InMemoryStore()
-    let state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519)
-    (self.genesis, self.store, group) = (genesis, store, fixture.group)
-    verifier = try ProofVerifier(chain: genesis.chain, groupKey: fixture.group.publicKey)
-    reader = ReceiptReader(store: store, underlyings: genesis.market.underlyings)
-    executor = BlockExecutor(clearing: state.clearing, system: state.system, tree: state.tree)
-    (headers, roots) = ([Proposal.genesis(chain: genesis.chain).header], [state.tree.root])
-    for height in named { try append(naming: height) }
-  }
-
-  var hasRecentRoots: Bool {
-    get throws { try store.record(table: RecentRootsRecord.table, key: SystemKey().wireBytes) != nil }
-  }
-
-  func append(naming named: Height) throws {
-    let (height, chain, committee) = (Height(headers.count), genesis.chain, Committee(of: executor.clearing))
-    let header = Header(
-      epoch: 0, view: height, height: height, parentHash: headers[headers.count - 1].hash(chain: chain),
-      parentView: height - 1, cutHash: .zero, executedHeight: named, executedRoot: roots[Int(named)],
-      timestamp: genesis.market.time + Timestamp(height), validatorSetHash: committee.setHash,
-      extensionSlot: Header.extensionSlot(under: committee.protocolRules), historyRoot: .zero, leader: 0)
-    let entries: [[UInt8]] = [[1, 0, UInt8(height)], [1, 1, UInt8(height)]]
-    let batch = LaneBatch(lane: 0, sequence: height, previousHash: .zero, transactions: entries)
-    var block = OrderedBlock(header: header, cut: LaneCut(), parentView: height - 1, parentCut: LaneCut())
-    let checked = TransactionCheck.run(all: entries, chain: chain, scheme: .ed25519, rules: committee.protocolRules)
-    block.append(HeldBatch(batch, chain: chain), checked: checked, validators: committee.n)
-    // A block that is rolled back must leave no root behind.
-    _ = executor.apply(block, orderedBy: committee)
-    executor.rollBack()
-    let executed = executor.apply(block, orderedBy: committee)
-    executor.release()
-    let stored = StoredBlock(
-      height: height, hash: header.hash(chain: chain), timestamp: header.timestamp, stateRoot: executed.stateRoot,
-      proposal: Proposal(header: header, signature: .zero, cut: []).wireBytes, batches: [batch.wireBytes],
-      certificates: [], transactions: executed.result.outcomes.map(\.hash), receipts: executed.receipts,
-      receiptsProof: executed.receiptsProof)
-    try store.commit(
-      LedgerCommit(
-        blocks: [stored], changes: executed.result.changes,
-        events: [StoredEvents(height: height, bytes: executed.events)]))
-    headers.append(header)
-    roots.append(executed.stateRoot)
-  }
-
-  /// The second receipt of a block if only `certified` has a certificate; nil if it has no proof.
-  func receipt(at height: Height, certified: Height) throws -> JSONValue? {
-    let place = TransactionPlace(height: height, index: 1)
-    guard let route = try reader.route(to: height, certified: certified),
-      let inclusion = try reader.inclusion(of: place, by: route, certified: certified)
-    else { return nil }
-    let outcome = try WireReader.decode(TransactionOutcome.self, from: inclusion.outcome)
-    let receipt = Receipt(
-      transaction: outcome.hash, height: height, index: 1, stateRoot: roots[Int(height)], outcome: outcome)
-    var document = ReceiptDocument(receipt, of: nil, underlyings: genesis.market.underlyings)
-    var proof = certificate(at: certified)
-    proof.add(inclusion)
-    document.proof = proof
-    return .object(JSONValue.members(of: document))
-  }
-
-  private func certificate(at height: Height) -> CertificateDocument {
-    let header = headers[Int(height)]
-    let statement = CertificateStatement(
-      chain: genesis.chain, epoch: 0, view: header.view, height: height, headerHash: header.hash(chain: genesis.chain),
-      stateRoot: roots[Int(height)])
-    return CertificateDocument(
-      GroupCertificate(statement, signature: group.sign(statement.message)), header: header, chain: genesis.chain,
-      groupKey: group.publicKey)
-  }
-}
 
 @Suite struct EarlierReceiptTests {
   /// Leaders that keep up, pass over roots, go back, and lag as far as CONS-15 allows.
