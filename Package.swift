@@ -335,7 +335,8 @@ testFolder("Checked/Simulation") {
   tests("InterchainSimulator", "BookSimulator", uses: ["BlockSimulator"])
 }
 testFolder("Checked/Mutants") {
-  tests("Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "Scenarios"])
+  tests(
+    "Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "ReplicaFixtures", "Scenarios"])
   tests("Digest", uses: ["RandomMarkets", "RecordedRuns"])
 }
 

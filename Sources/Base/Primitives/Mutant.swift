@@ -71,7 +71,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // State sync.
   case renumberedCommitteeUnknown, stalledChainNotCut
   // Joining.
-  case invitedBlockNotCompared, unconfirmedLedgerUnmarked, groupKeyVouchesAlone
+  case invitedBlockNotCompared, unconfirmedLedgerUnmarked, groupKeyVouchesAlone, syncTrustsRetiredKey
   // Tuning.
   case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
   case calmMarketSkipsGathering, voterSkipsGathering, leaderWaitsOutInterval

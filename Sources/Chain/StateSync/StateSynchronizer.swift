@@ -181,7 +181,9 @@ public struct StateSynchronizer {
 
   /// CKPT-1: whether the trusted committee has voted for it, and is not known to have handed over (REKEY-8).
   private func isOfTrustedCommittee(_ checkpoint: Checkpoint, _ trusted: TrustPoint) -> Bool {
-    trust(from: trusted.groupKeys.last)?.retiredCommittee == nil && checkpoint.voters(knowing: trusted.committee) != nil
+    let hasHandedOver =
+      trust(from: trusted.groupKeys.last)?.retiredCommittee != nil && !Mutant.has(.syncTrustsRetiredKey)
+    return !hasHandedOver && checkpoint.voters(knowing: trusted.committee) != nil
   }
 
   /// Whether it is from before a hand-over that this node knows of. A peer offers such a one until it has cut the next.

@@ -12,6 +12,8 @@ import Simulator
 import Synchronization
 import Testing
 
+@testable import ReplicaFixtures
+
 #if canImport(Glibc)
   import Glibc
 #endif
@@ -243,6 +245,7 @@ extension Mutant {
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
     case .invitedBlockNotCompared, .unconfirmedLedgerUnmarked:
       .script { JoiningScenario(isPruned: false).run(seed: 1).first?.description }
+    case .syncTrustsRetiredKey: .script { RetiredCheckpointScenario().run() }
     case .groupKeyVouchesAlone: .script { JoiningScenario(isPruned: true).run(seed: 1).first?.description }
     case .stalledChainNotCut: .stateSync(.prunedWithoutKey)
     case .successionWithoutQuorum, .epochIgnoresTime: .rekey
