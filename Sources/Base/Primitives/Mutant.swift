@@ -81,6 +81,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case repairedShareUnchecked
   // Epochs and key succession.
   case successionWithoutQuorum, epochIgnoresTime
+  case leaverKeepsGroupKey, exposedKeyKept, successionEntryUnchecked, handoverAwaitsNoCertificate
   // Validator changes, healing and attestation keys.
   case newcomerNotAwaited, hastyResharingCounts, handoverDuringLock, failingChangeGoesFirst, changeSilencesValidators
   case unfitMemberProves, refusalUnsigned, stayerLeftOutAtOnce, replayedKeyEndsDoubt, successorsUnrepaired

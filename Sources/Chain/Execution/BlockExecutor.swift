@@ -43,16 +43,7 @@ public struct BlockExecutor: Sendable {
   /// Applies the child of the last applied block. `committee` ordered it.
   public mutating func apply(_ block: OrderedBlock, orderedBy committee: Committee) -> ExecutedBlock {
     let (height, timestamp): (Height, Timestamp) = (block.header.height, block.header.timestamp)
-    let endorsements: [KeySuccession.Endorsement]? = system.keys.replacement.proposed.map {
-      SuccessionVote.endorsements(of: $0.generation, in: block.batches)
-    }
-    let isPrompt = committee.protocolRules.changesValidatorsPromptly
-    var terms = KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing)
-    if isPrompt { terms.handover = handoverTerms(under: committee.protocolRules) }
-    let next = isPrompt ? clearing.validatorsAfterNextChange : clearing.nextValidators
-    let steps = system.advance(
-      height: height, messages: block.keyMessages, endorsements: endorsements ?? [], refusals: block.seatRefusals,
-      next: next?.map(\.key), terms: terms)
+    let steps = advanceKeys(by: block, under: committee.protocolRules)
     var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
       conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))],
@@ -86,6 +77,46 @@ public struct BlockExecutor: Sendable {
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
       receiptsProof: receiptsProof(needsPath: !receipts.isEmpty || !committee.protocolRules.omitsSpentData),
       sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
+  }
+
+  /// First of a block: shows it to the key schedule, and returns what the engine has to do about the committee.
+  private mutating func advanceKeys(by block: OrderedBlock, under rules: ProtocolRules) -> [MembershipStep] {
+    let height = block.header.height
+    let endorsements = system.keys.proposedSuccession.map {
+      SuccessionVote.endorsements(of: $0.generation, in: block.batches)
+    }
+    let chain = system.keys.chain
+    let certified = system.keys.uncertifiedSuccession.flatMap {
+      SuccessionEntry.first(certifying: $0, in: block.batches, chain: chain)
+    }
+    let next = rules.changesValidatorsPromptly ? clearing.validatorsAfterNextChange : clearing.nextValidators
+    var terms = KeyScheduleTerms(time: block.header.timestamp, rules: rules, clearing: clearing)
+    if rules.changesValidatorsPromptly {
+      terms.handover = handoverTerms(under: rules)
+      terms.handover?.retiresGroupKeys = rules.retiresGroupKeys
+      terms.handover?.isFreshKeyWanted = next != nil && clearing.isNextChangeForNewGroupKey
+    }
+    let steps = system.advance(
+      height: height, messages: block.keyMessages, endorsements: endorsements ?? [], certified: certified,
+      refusals: block.seatRefusals, next: next?.map(\.key), terms: terms)
+    guard rules.retiresGroupKeys, next == nil, steps.isEmpty, isFreshKeyOverdue(at: height) else { return steps }
+    return [.requestFreshKey]
+  }
+
+  /// REKEY-4: whether past validators hold shares of the group key, because they left under earlier rules, and this block is one
+  /// that does something about it. That is each committee's first block, and then the first of each epoch after a resharing that
+  /// succeeded, so attempts that keep failing cannot displace every routine resharing. Mutating, so that the executor is not copied.
+  @inline(never) private mutating func isFreshKeyOverdue(at height: Height) -> Bool {
+    guard system.keys.active != nil, system.keys.successors == nil, !Mutant.has(.exposedKeyKept) else { return false }
+    let mayTryAgain = system.keys.opensEpoch(height) && system.keys.failuresInARow == 0
+    guard mayTryAgain || clearing.isCommitteeInstalled(at: height - 1) else { return false }
+    return clearing.hasValidatorLeft(after: system.groupKeySince)
+  }
+
+  /// REKEY-5: the path of the `NextKeyRecord` in the present state; nil unless that record waits for its certificate.
+  public mutating func pathOfNextKey() -> StateProof? {
+    guard let oldKey = system.keys.uncertifiedSuccession?.oldKey else { return nil }
+    return tree.proof(table: NextKeyRecord.table, key: oldKey.bytes)
   }
 
   /// CHANGE-4. Mutating, so that the executor is not copied.
@@ -137,8 +168,10 @@ public struct BlockExecutor: Sendable {
   ) -> SealBarrier.Passage? {
     if let key = system.sealingKeys.active?.publicKey {
       input.sealing.key = key
+      // A fresh group key ends the committee even if its members stay.
+      let isLast = input.membership.contains(.adopt) && system.groupKeySince == input.height
       input.sealing.mayClose = BarrierRule.mayClose(
-        blocksToHandOver: blocksToHandOver(after: input.height, from: committee), faults: committee.f)
+        blocksToHandOver: isLast ? 0 : blocksToHandOver(after: input.height, from: committee), faults: committee.f)
     }
     guard sealing?.batch != nil, let batch = LockedBatch(of: clearing, system) else { return nil }
     let passage: SealBarrier.Passage = system.passBarrier(block, orderedBy: committee, batch: batch)

@@ -10,7 +10,7 @@ public import Threshold
 import Wire
 
 extension Replica {
-  /// The present group key, once key generation has made one. Only a succession changes it (REKEY-2).
+  /// The present group key, once key generation has made one. Only a succession changes it (REKEY-2, REKEY-5).
   public var groupKey: PublicKey? { system.finalKeys.active?.groupKey }
   /// The epoch of the shares that sign.
   public var keyEpoch: Epoch? { system.finalKeys.active?.epoch }
@@ -128,13 +128,18 @@ extension Replica {
     if let newest = certifier.takeUntold() { effects.append(.broadcast(.certificate(newest))) }
   }
 
+  /// What peers' certificates are judged by.
+  var knownKeys: CertificateScreen.Knowledge {
+    CertificateScreen.Knowledge(schedule: system.finalKeys, finalHeight: finalHeight, committee: committee.epoch)
+  }
+
   /// A certificate that a validator sent alone. False if it is forged.
   mutating func take(
     _ certificate: GroupCertificate, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) -> Bool {
     guard !certifier.pending.holds(certificate) else { return true }
-    let (schedule, height) = (system.finalKeys, finalHeight)
-    let verdict = certifier.verdict(on: certificate, from: peer, by: schedule, finalHeight: height, at: now)
+    let known = knownKeys
+    let verdict = certifier.verdict(on: certificate, from: peer, by: known, at: now)
     if verdict == .valid { keep(certificate, into: &effects) }
     return verdict != .forged
   }
@@ -145,7 +150,7 @@ extension Replica {
     guard certificate.height == height else { return false }
     // It may have come alone before its block.
     guard !certifier.pending.holds(certificate) else { return true }
-    switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
+    switch knownKeys.verdict(on: certificate) {
     case .valid: keep(certificate, into: &effects)
     case .unknownKey: if height > finalHeight { certifier.hold(certificate) }
     case .forged: return false

@@ -118,6 +118,7 @@ extension Replica {
     block.batches = batches
     block.executed = executor.apply(ordered, orderedBy: committee)
     counters.executed.add(ordered)
+    notePathOfNextKey(at: header.height)
     // Executed again after a rollback to the same state: the share was made, and its nonces are spent.
     if block.share?.root != tree.root { block.share = (tree.root, share(for: block, root: tree.root)) }
     if mayCut(block) { block.manifest = StateManifest(of: tree, recordsPerChunk: settings.recordsPerChunk) }

@@ -79,7 +79,7 @@ extension Replica {
     of party: KeyGenerationParty, in running: KeyGeneration, after header: Header, _ now: Moment
   ) -> [[UInt8]] {
     let ceremony = running.ceremony
-    guard case .life = running.phase, ceremony.recipients != ceremony.dealers, let own = party.recipient,
+    guard case .life = running.phase, ceremony.isForNextCommittee, let own = party.recipient,
       !running.isAlive(own), let obstacle = seat.judge(condition(after: header, now), as: own, in: running)
     else { return party.messages(running).map(KeyMessageEnvelope.encode) }
     guard committee.protocolRules.recordsSeatRefusals,
@@ -95,7 +95,7 @@ extension Replica {
       clockLag: header.timestamp.subtracting(now.wall) ?? 0)
   }
 
-  /// REKEY-2, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a
+  /// REKEY-2 and REKEY-5, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a
   /// certificate that could not be checked before this block was executed.
   private mutating func followReplacement(
     in schedule: KeySchedule, at height: Height, _ now: Moment, into effects: inout [Effect]
@@ -108,8 +108,8 @@ extension Replica {
         effects.append(.keepSecrets(certifier.keeper.contents))
       }
     }
-    if let certificate = certifier.releaseHeld(at: height, by: schedule) { keep(certificate, into: &effects) }
-    guard schedule.replacement.isUnderWay, let index, !ordering.isLaneSuspended, !isBehind,
+    if let certificate = certifier.releaseHeld(by: knownKeys) { keep(certificate, into: &effects) }
+    guard schedule.proposedSuccession != nil, let index, !ordering.isLaneSuspended, !isBehind,
       let entry = certifier.successionVote(in: schedule, as: index, signer: identity.signer, at: height)?.entry,
       lanes.canAccept(bytes: entry.count)
     else { return }
@@ -125,12 +125,12 @@ extension Replica {
   /// A key generation message of somebody who is to become a validator; nil for what has no place in a lane.
   func isOfSuccessor(_ bytes: [UInt8]) -> Bool {
     guard let message = KeyMessageEnvelope.decode(bytes), let running = system.finalKeys.running,
-      message.ceremony == running.ceremony.id, case .resharing = running.ceremony.source,
-      running.ceremony.recipients.indices.contains(Int(message.sender) - 1)
+      message.ceremony == running.ceremony.id, running.ceremony.recipients.indices.contains(Int(message.sender) - 1)
     else { return false }
-    if case .dealing = message.body { return false }
+    // A newcomer has no share to deal from, but it deals its part of a fresh key (REKEY-4).
+    if case .dealing = message.body, running.ceremony.source != .fresh { return false }
     let sender = running.ceremony.recipients[Int(message.sender) - 1]
-    return !running.ceremony.dealers.contains(sender)
+    return running.ceremony.isNewcomer(sender)
       && scheme.verify(message.signature, message.signingBytes, by: sender)
   }
 
@@ -138,7 +138,7 @@ extension Replica {
   func isRefusalOfSuccessor(_ bytes: [UInt8]) -> Bool {
     guard committee.protocolRules.recordsSeatRefusals, let refusal = SeatRefusal(entry: bytes),
       let ceremony = system.finalKeys.running?.ceremony, let sender = refusal.claimedSender(in: ceremony),
-      !ceremony.dealers.contains(sender), system.tables.refusals.obstacle(of: sender, in: ceremony) == nil
+      ceremony.isNewcomer(sender), system.tables.refusals.obstacle(of: sender, in: ceremony) == nil
     else { return false }
     return refusal.isSigned(by: sender, scheme: scheme)
   }

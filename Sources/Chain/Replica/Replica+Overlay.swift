@@ -67,7 +67,7 @@ extension Replica {
     // Whoever sends the blocks also sends what these lacked.
     guard isNew || observerService.overlay.isSource(peer), certifier.lacks(certificate.height, committed: committed)
     else { return }
-    switch CertificateScreen.verdict(on: certificate, by: system.finalKeys, finalHeight: finalHeight) {
+    switch knownKeys.verdict(onLone: certificate) {
     case .valid:
       observerService.stepOverlay(.certified(certificate.height, from: peer), at: now, into: &effects)
       keep(certificate, from: peer, into: &effects)

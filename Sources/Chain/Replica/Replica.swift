@@ -57,6 +57,7 @@ public struct Replica {
 
   // A validator's duties besides voting.
   var certifier: Certifier
+  var witness: SuccessionWitness = SuccessionWitness()
   var repair: ShareRepair
   var successorRepair: SuccessorRepair
   var seat: SeatCheck
@@ -257,6 +258,7 @@ public struct Replica {
       if isExecuting { execute(at: now, into: &effects) }
       advanceFinal(at: now, into: &effects)
       attendToKeys(at: now, into: &effects)
+      submitCertifiedSuccession(at: now)
       if sealing.isLocked || executor.sealing != nil { releaseBundle(at: now) }
       serveReads(at: now, into: &effects)
       tellWork(at: now)

@@ -173,7 +173,7 @@ public struct ValidatorGovernance: StateTables {
 
   /// Measures the committee that ordered the block, then applies the upgrade and the changes that take effect in it.
   public mutating func beginBlock(
-    _ steps: [MembershipStep], conduct: BlockConduct?, in context: GovernanceContext
+    _ steps: [MembershipStep], conduct: BlockConduct?, in context: inout GovernanceContext
   ) -> [GovernanceEffect] {
     let height: Height = context.height
     health.watch(context.canChangeValidators ? conduct : nil, of: committee)
@@ -181,7 +181,7 @@ public struct ValidatorGovernance: StateTables {
     let isActivation: Bool = protocolState.stepVersion(to: changes.isEmpty ? nil : upgrade, &changes, at: height)
     changes.beginBlock(at: height, under: protocolState.rules)
     lapseOverdueVotes(in: context)
-    let effects: [GovernanceEffect] = steps.isEmpty ? [] : stepMembership(steps, at: height)
+    let effects: [GovernanceEffect] = steps.isEmpty ? [] : stepMembership(steps, in: &context)
     adjustHealth(to: steps, orderedBy: orderedBy)
     if protocolState.needsMigration {
       // VER-3. A validator change in the same block has ended the committee already.
@@ -294,7 +294,10 @@ public struct ValidatorGovernance: StateTables {
   }
 
   /// Changes of the committee come into force or fail, and with them those who stand by.
-  private mutating func stepMembership(_ steps: [MembershipStep], at height: Height) -> [GovernanceEffect] {
+  private mutating func stepMembership(_ steps: [MembershipStep], in context: inout GovernanceContext)
+    -> [GovernanceEffect]
+  {
+    let height = context.height
     let former: Members = committee
     let scheduled: [ChangeQueue.Entry] = changes.all.filter { $0.record.scheduledAt != nil }
     var effects: [GovernanceEffect] = []
@@ -308,6 +311,9 @@ public struct ValidatorGovernance: StateTables {
       case .fail: changes.failScheduled(for: committee, because: .resharingFailed)
       case .failAttempt(let failure): changes.failScheduled(for: committee, because: failure)
       case .retry(let absent): changes.retryScheduled(because: .absent(absent))
+      case .requestFreshKey:
+        let constraints = self.constraints
+        _ = changes.changeByRule(.newGroupKey, cause: .departure, under: constraints, in: &context)
       }
     }
     let records: [ChangeRecord] = scheduled.map(\.record)
@@ -330,11 +336,12 @@ public struct ValidatorGovernance: StateTables {
   private mutating func adopt(at height: Height) -> [GovernanceEffect] {
     let decided = changes.decided
     let new: [Validator] = changes.takeScheduled(for: committee)
-    let isNewCommittee: Bool = validatorSet.adopt(new, at: height)
+    let hasFreshKey = decided.contains { $0.record.scheduledAt != nil && $0.record.change == .newGroupKey }
+    let hasOtherKeys = validatorSet.adopt(new, hasFreshKey: hasFreshKey, at: height)
     operatorKeys.followRotations(in: decided, to: committee)
     changes.dropStale(for: committee, voters: voters)
     changes.dropWaitingHealing(under: protocolState.rules)
-    return isNewCommittee ? [.discardObservations] + memberAccounts : []
+    return hasOtherKeys ? [.discardObservations] + memberAccounts : []
   }
 
   /// H10: drops a replacement whose key generation failed, unless it is already being retried, or the state shows that the

@@ -30,7 +30,9 @@ extension FuzzTarget {
   }
 
   private static func handoverTerms(at time: Timestamp) -> KeyScheduleTerms {
-    KeyScheduleTerms(time: time, minimumEpoch: 0, handover: HandoverTerms(isBatchLocked: true))
+    var terms = HandoverTerms(isBatchLocked: true)
+    terms.retiresGroupKeys = true
+    return KeyScheduleTerms(time: time, minimumEpoch: 0, handover: terms)
   }
 
   /// A schedule whose hand-over has just begun.

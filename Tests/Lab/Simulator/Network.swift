@@ -125,7 +125,8 @@ extension Simulation {
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
       delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
       keys: system?.finalKeys.running,
-      sealingKeys: system?.finalSealingKeys.ceremony?.state, coinKeys: system?.finalCoinKeys.ceremony?.state)
+      sealingKeys: system?.finalSealingKeys.ceremony?.state, coinKeys: system?.finalCoinKeys.ceremony?.state,
+      succession: system?.finalKeys.uncertifiedSuccession)
   }
 
   /// `message` is what `bytes` encode, for scripts.

@@ -47,29 +47,48 @@ public enum ChangeScenario: Hashable, Sendable {
   case wipedInResharing, wipedAfterVoting
   /// While a hand-over waits, a member that it left out returns, and then another member and the newcomer lose their shares.
   case lostSuccessorShares
+  /// A quorum votes for a fresh group key, between an addition and a removal.
+  case votedKey
+  /// The old key cannot certify its successor, and a Byzantine member offers a false certificate.
+  case lostKey
+  /// A validator is replaced under version 6. The upgrade to version 7 comes after that hand-over, or in the middle of it.
+  case exposedKey(isUnderWay: Bool)
+  /// Copies of the disks of four replaced validators forge certificates and successions.
+  case copiedDisks
 
   public static let all: [ChangeScenario] =
     [.replacement, .deadMember, .rotation, .wholeSet, .absentNewcomer, .soundBehindBad, .slowAndBadDealer]
     + [.quietNewcomer, .healing, .sealedOrders] + AdversaryKind.ofHandovers.map(Self.saboteur)
-    + Victim.allCases.map(Self.crashes) + Activation.allCases.map(Self.upgrade) + ofAbsences
+    + Victim.allCases.map(Self.crashes) + Activation.allCases.map(Self.upgrade) + ofAbsences + ofRetirements
 
   private static let ofAbsences: [ChangeScenario] = [
     .deadStayer, .deadStayerOfVersion5, .slowStayer, .wipedInResharing, .wipedAfterVoting, .lostSuccessorShares,
     .heldApproval,
   ]
 
+  private static let ofRetirements: [ChangeScenario] = [
+    .votedKey, .lostKey, .exposedKey(isUnderWay: false), .exposedKey(isUnderWay: true), .copiedDisks,
+  ]
+
   /// No violation is what is expected.
   public func run(seed: UInt64) -> SimulationReport {
     let stage = ChangeStage(options(seed: seed))
-    return stage.perform { try play(ChangeScripts(stage)) }
+    return stage.perform { try play(ChangeScripts(stage), RetirementScripts(stage)) }
   }
 
   private func options(seed: UInt64) -> SimulationOptions {
     var options = ChangeStage.options(seed: seed)
     var handovers = HandoverOptions()
     switch self {
-    case .wholeSet: options.joiners = 4
-    case .saboteur(let kind): options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: kind)]
+    case .wholeSet, .copiedDisks: options.joiners = 4
+    case .saboteur(let kind):
+      options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: kind)]
+      // However short the wait for the old key's certificate is, no saboteur may make a hand-over go without it.
+      handovers.rekeySeconds = 1
+    case .lostKey:
+      options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: .successionForger)]
+      handovers.rekeySeconds = 10
+    case .exposedKey: (options.version, handovers.epochSeconds) = (6, 60)
     case .slowAndBadDealer:
       options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: .handoverSpoiler)]
       handovers.epochSeconds = 30
@@ -91,13 +110,13 @@ public enum ChangeScenario: Hashable, Sendable {
       options.sealing = sealing
       (options.load.rate, options.load.oracleEvery, options.load.clockRate) = (10_000, Duration64.second, 1)
     case .upgrade: (options.version, options.joiners, handovers.epochSeconds) = (4, 2, 0)
-    case .replacement, .deadMember, .rotation, .absentNewcomer, .soundBehindBad, .wipedAfterVoting: break
+    case .replacement, .deadMember, .rotation, .absentNewcomer, .soundBehindBad, .wipedAfterVoting, .votedKey: break
     }
     options.handovers = handovers
     return options
   }
 
-  private func play(_ scripts: ChangeScripts) throws {
+  private func play(_ scripts: ChangeScripts, _ retirements: RetirementScripts) throws {
     switch self {
     case .replacement: try scripts.replace(isDead: false)
     case .deadMember: try scripts.replace(isDead: true)
@@ -119,6 +138,10 @@ public enum ChangeScenario: Hashable, Sendable {
     case .wipedInResharing: try scripts.wipeInResharing()
     case .wipedAfterVoting: try scripts.wipeAfterVoting()
     case .lostSuccessorShares: try scripts.repairSuccessors()
+    case .votedKey: try retirements.voteForFreshKey()
+    case .lostKey: try retirements.handOverLostKey()
+    case .exposedKey(let isUnderWay): try retirements.inheritExposedKey(isUnderWay: isUnderWay)
+    case .copiedDisks: try retirements.outliveCopiedDisks()
     }
   }
 }

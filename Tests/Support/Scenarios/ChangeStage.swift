@@ -1,7 +1,9 @@
 // The steps that scripted changes of the validators share: a network with a group key, its operators' votes, and ways to wait.
 
 import Clearing
+import Execution
 import Governance
+import Ledger
 import Primitives
 import Replica
 import Simulator
@@ -10,7 +12,10 @@ import Threshold
 
 final class ChangeStage: ScriptedRun {
   let simulation: Simulation
-  private var groupKey: PublicKey?
+  /// What a verifier pinned before the script began.
+  private var firstPin: KeyPin?
+  /// A script sets this if it makes the old key unable to certify its successor.
+  var losesGroupKey: Bool = false
 
   init(_ options: SimulationOptions) { simulation = Simulation(options) }
 
@@ -24,15 +29,18 @@ final class ChangeStage: ScriptedRun {
     return options
   }
 
-  /// Runs the script once there are keys. Afterwards the set has to certify new blocks under the first group key.
+  /// Runs the script once there are keys. Afterwards the set has to certify new blocks, under a key that the first one leads to.
   func perform(_ script: () throws -> Void) -> SimulationReport {
     simulation.begin()
     try? {
       try reach("the validators make their keys") {
         simulation.honest.allSatisfy { $0.process?.replica.groupKey != nil && $0.process?.replica.coinKey != nil }
       }
-      groupKey = front.process?.replica.groupKey
-      try script()
+      firstPin = front.process?.replica.keySchedule.pin(madeAt: front.clock.wall(at: simulation.now))
+      do { try script() } catch {
+        try require(!simulation.report.violations.isEmpty, "the script runs to its end", "\(error)")
+        throw error
+      }
       try requireCertificates()
     }()
     return simulation.finish()
@@ -41,7 +49,22 @@ final class ChangeStage: ScriptedRun {
   private func requireCertificates() throws {
     let height = simulation.checker.height
     try reach("the new set certifies blocks") { voters.allSatisfy { $0.certifiedHeight > height } }
-    try require(front.process?.replica.groupKey == groupKey, "CHANGE-4: the group key is the first one")
+    try require(
+      (pin?.groupKey == front.process?.replica.groupKey) != losesGroupKey,
+      "REKEY-5: certified successions lead from the first group key to the present one")
+  }
+
+  /// How often the group key has been replaced.
+  var generation: UInt32 { front.process?.replica.keySchedule.generation ?? 0 }
+
+  /// A verifier that knew only the first key, and has followed the certified successions in the state as far as they go.
+  var pin: KeyPin? {
+    var pin = firstPin
+    for number in (0..<generation).map({ $0 + 1 }) {
+      guard let next = front.process?.replica.system.tables.certifiedSuccessions[GenerationKey(number)] else { break }
+      try? pin?.follow(next)
+    }
+    return pin
   }
 
   // MARK: Who is who
@@ -172,5 +195,11 @@ final class ChangeStage: ScriptedRun {
       simulation.submit(simulation.transaction(by: simulation.identities.prober, [.cancel(.all)]), to: voters[0])
       try reach("a block is made") { simulation.checker.height > reached }
     }
+  }
+}
+
+extension KeySchedule {
+  fileprivate func pin(madeAt time: Timestamp) -> KeyPin? {
+    active.map { KeyPin(chain: chain, groupKey: $0.groupKey, committee: holders, height: 0, time: time) }
   }
 }

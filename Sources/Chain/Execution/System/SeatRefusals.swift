@@ -63,7 +63,7 @@ public struct SeatRefusals: StateTables {
   /// Why `resharing` has failed, in which the recipients `absent` were silent. If a newcomer is among them, only its own
   /// refusal counts, because the attempt would have failed whatever the others did.
   func failure(of resharing: Ceremony, absent: [PublicKey]) -> ChangeFailure {
-    let newcomers = absent.filter { !resharing.dealers.contains($0) }
+    let newcomers = absent.filter(resharing.isNewcomer)
     for key in newcomers.isEmpty ? absent : newcomers {
       if let obstacle = obstacle(of: key, in: resharing) { return .cannotVote(key, obstacle) }
     }

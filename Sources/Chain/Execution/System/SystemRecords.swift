@@ -1,5 +1,6 @@
 // The records of the system itself, beside those of the clearing house, in the same state tree and under the same root.
 
+public import ChainModel
 public import Ledger
 public import Primitives
 public import Threshold
@@ -38,6 +39,11 @@ public struct GenerationKey: TableKey {
   public init(_ generation: UInt32) { self.generation = generation }
   public func encode(to writer: inout WireWriter) { writer.write(generation) }
   public init(from reader: inout WireReader) throws(WireError) { generation = try reader.read() }
+}
+
+extension NextKeyRecord {
+  /// What the state promises while `succession` waits for its certificate.
+  public init(_ succession: KeySuccession) { self.init(newKey: succession.newKey, generation: succession.generation) }
 }
 
 /// The group key whose successor a `NextKeyRecord` names.

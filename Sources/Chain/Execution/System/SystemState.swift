@@ -109,15 +109,20 @@ public struct SystemState: Sendable {
   }
 
   /// First of a block: its key generation messages, in the order of the chain. `next`: the committee that is to succeed
-  /// the present one. Gives what the engine has to do about it before the block's transactions.
+  /// the present one. Gives what the engine has to do about it before the block's transactions. The caller has verified `certified`.
   public mutating func advance(
     height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [],
-    refusals: [(lane: ValidatorIndex, refusal: SeatRefusal)] = [], next: [PublicKey]?,
+    certified: CertifiedSuccession? = nil, refusals: [(lane: ValidatorIndex, refusal: SeatRefusal)] = [],
+    next: [PublicKey]?,
     terms: KeyScheduleTerms = KeyScheduleTerms()
   ) -> [MembershipStep] {
     earlier.append((keys, committeeKeys))
     guard keys.settings.isOn else { return [] }
     for endorsement in endorsements { keys.endorse(endorsement) }
+    if let certified {
+      tables.certifiedSuccessions.put(certified, for: GenerationKey(certified.next.generation))
+      keys.noteCertifiedSuccession()
+    }
     let resharing = keys.handover == nil ? nil : keys.running?.ceremony
     if let resharing { tables.refusals.take(refusals, in: resharing, scheme: scheme) }
     let steps = applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms)
@@ -155,9 +160,15 @@ public struct SystemState: Sendable {
     tables.silence[SystemKey()]?.members(silentSince: height) ?? []
   }
 
-  /// CHANGE-4: whether the successors have a key of their own for each purpose for which the present members have one.
+  /// The block from which the present group key signs. For a chain's first key it is the genesis, since the set cannot change
+  /// before that key exists.
+  var groupKeySince: Height { keys.successions.last?.activatedAt ?? base }
+
+  /// CHANGE-4: whether the successors have a key of their own for each purpose for which the present members have one. If they
+  /// are the present members, they keep those keys.
   public var haveSuccessorsCommitteeKeys: Bool {
-    KeyPurpose.allCases.allSatisfy { committeeKeys[$0].active == nil || committeeKeys[$0].upcoming != nil }
+    if keys.successors == keys.holders { return true }
+    return KeyPurpose.allCases.allSatisfy { committeeKeys[$0].active == nil || committeeKeys[$0].upcoming != nil }
   }
 
   /// ASYNC-9, after `advance`. `isOn` says whether the rules and parameters ask for the purpose's key. `lockedKey` is a key
@@ -240,6 +251,9 @@ public struct SystemState: Sendable {
       tables.handover.put(keys.handoverRecord, for: SystemKey())
     }
     storePace()
+    if let succession = keys.uncertifiedSuccession, succession.height == height {
+      tables.nextKeys.put(NextKeyRecord(succession), for: RetiringKey(succession.oldKey))
+    }
     return steps
   }
 

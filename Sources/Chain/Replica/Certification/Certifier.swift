@@ -209,7 +209,7 @@ struct Certifier {
   /// One of the last that were kept. The ledger may not have it yet.
   func certificate(at height: Height) -> GroupCertificate? { kept.certificate(at: height) }
 
-  /// REKEY-2: a new key took over at `height`. Certificates from there on that were accepted earlier are under the old key.
+  /// REKEY-2, REKEY-5: a new key took over at `height`. Certificates from there on that were accepted earlier are under the old key.
   mutating func forgetCertificates(from height: Height) {
     pending.removeAll(from: height)
     kept.removeAll(from: height)
@@ -346,19 +346,17 @@ extension Certifier {
 extension Certifier {
   /// Judges a certificate that a validator sent without its block.
   mutating func verdict(
-    on certificate: GroupCertificate, from peer: ValidatorIndex, by schedule: KeySchedule, finalHeight: Height,
+    on certificate: GroupCertificate, from peer: ValidatorIndex, by known: CertificateScreen.Knowledge,
     at now: Instant
   ) -> CertificateScreen.Verdict {
-    screen.verdict(on: certificate, from: peer, by: schedule, finalHeight: finalHeight, at: now)
+    screen.verdict(on: certificate, from: peer, by: known, at: now)
   }
 
   /// Keeps a certificate whose key is unknown until its block has been executed.
   mutating func hold(_ certificate: GroupCertificate) { screen.hold(certificate) }
 
   /// The certificate that was held for the block just executed, if it is valid.
-  mutating func releaseHeld(at height: Height, by schedule: KeySchedule) -> GroupCertificate? {
-    screen.release(at: height, by: schedule)
-  }
+  mutating func releaseHeld(by known: CertificateScreen.Knowledge) -> GroupCertificate? { screen.release(by: known) }
 
   /// The newest certificate, unless the validators have been sent it already.
   mutating func takeUntold() -> GroupCertificate? {

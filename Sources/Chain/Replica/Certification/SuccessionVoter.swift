@@ -13,7 +13,7 @@ struct SuccessionVoter {
   mutating func vote(in schedule: KeySchedule, as index: ValidatorIndex, signer: Signer, at height: Height)
     -> SuccessionVote?
   {
-    guard let succession = schedule.replacement.proposed, !succession.isEndorsed(by: index) else { return nil }
+    guard let succession = schedule.proposedSuccession, !succession.isEndorsed(by: index) else { return nil }
     if let submitted, submitted.generation == succession.generation,
       height < submitted.at.saturatingAdding(Certifier.resendBlocks)
     {

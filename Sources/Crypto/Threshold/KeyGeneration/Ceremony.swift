@@ -98,6 +98,17 @@ public struct Ceremony: Sendable {
     case resharing(GroupKeys)
   }
 
+  /// The committee that a fresh key is to relieve, with the shares that it signs with (REKEY-4).
+  public struct Predecessors: Sendable {
+    let holders: [PublicKey]
+    let keys: GroupKeys
+
+    public init(holders: [PublicKey], keys: GroupKeys) {
+      self.holders = holders
+      self.keys = keys
+    }
+  }
+
   public let chain: Digest
   /// The epoch in which the new shares will sign.
   public let epoch: Epoch
@@ -108,6 +119,10 @@ public struct Ceremony: Sendable {
   public let dealers: [PublicKey]
   /// Identity keys of the committee that gets the shares.
   public let recipients: [PublicKey]
+  /// Identity keys of the committee in office. A recipient that is not among them is a newcomer, and has no lane.
+  public let incumbents: [PublicKey]
+  /// Whether the recipients take over as the next committee. They may be the same validators, if they make a fresh key.
+  public let isForNextCommittee: Bool
   public let threshold: Int
   public let windows: CeremonyWindows
   /// Recipients without whom it fails. A resharing that went on without a holder who was only slow would leave the key to
@@ -120,19 +135,28 @@ public struct Ceremony: Sendable {
 
   /// Nil if the numbers do not fit: a threshold outside 1...recipients, no or too many participants, or holders that are
   /// not as many as the old key has shares. `excused`: holders that are not waited for any more. `domain` separates
-  /// the ceremonies of committee keys from the group key's and from each other.
+  /// the ceremonies of committee keys from the group key's and from each other. Only a fresh key can have `predecessors`.
   public init?(
     chain: Digest, epoch: Epoch, attempt: UInt32 = 0, source: Source, dealers: [PublicKey], recipients: [PublicKey],
     threshold: Int, windows: CeremonyWindows = CeremonyWindows(), excused: [PublicKey] = [],
-    dealsFromRepairedShares: Bool = false, domain: String = "novation/key-generation/v1"
+    dealsFromRepairedShares: Bool = false, predecessors: Predecessors? = nil,
+    domain: String = "novation/key-generation/v1"
   ) {
     guard (1...Frost.participantsMax).contains(recipients.count), (1...recipients.count).contains(threshold),
       (1...Frost.participantsMax).contains(dealers.count)
     else { return nil }
+    let inOffice: Predecessors?
     switch source {
-    case .fresh: guard dealers == recipients else { return nil }
-    case .resharing(let old): guard old.publicShares.count == dealers.count else { return nil }
+    case .fresh:
+      guard dealers == recipients else { return nil }
+      inOffice = predecessors
+    case .resharing(let old):
+      guard predecessors == nil else { return nil }
+      inOffice = Predecessors(holders: dealers, keys: old)
     }
+    if let inOffice, inOffice.keys.publicShares.count != inOffice.holders.count { return nil }
+    incumbents = inOffice?.holders ?? dealers
+    isForNextCommittee = predecessors != nil || recipients != dealers
     self.chain = chain
     self.epoch = epoch
     self.attempt = attempt
@@ -142,7 +166,7 @@ public struct Ceremony: Sendable {
     self.threshold = threshold
     self.windows = windows
     self.dealsFromRepairedShares = dealsFromRepairedShares
-    required = Self.required(source, excused: excused, dealers: dealers, recipients: recipients)
+    required = inOffice.map { Self.required(of: recipients, after: $0, excused: excused) } ?? []
     var writer = WireWriter()
     writer.write(chain)
     writer.write(epoch)
@@ -161,17 +185,19 @@ public struct Ceremony: Sendable {
   }
 
   private static func required(
-    _ source: Source, excused: [PublicKey], dealers: [PublicKey], recipients: [PublicKey]
+    of recipients: [PublicKey], after old: Predecessors, excused: [PublicKey]
   ) -> [Participant] {
-    guard case .resharing(let old) = source else { return [] }
-    return recipients.indices.filter { place in
+    recipients.indices.filter { place in
       // Who is new and does not take part would be a validator that is not there; who was left out last time is not waited
       // for.
-      dealers.firstIndex(of: recipients[place]).map {
-        old.publicShares[$0] != nil && !excused.contains(recipients[place])
+      old.holders.firstIndex(of: recipients[place]).map {
+        old.keys.publicShares[$0] != nil && !excused.contains(recipients[place])
       } ?? !Mutant.has(.newcomerNotAwaited)
     }.map { Participant(truncatingIfNeeded: $0 + 1) }
   }
+
+  /// Whether the recipient with this identity key is not a validator yet.
+  public func isNewcomer(_ key: PublicKey) -> Bool { !incumbents.contains(key) }
 
   /// Dealings that make the key: enough that one dealer is honest for a fresh key, and the old threshold to interpolate
   /// for a resharing.

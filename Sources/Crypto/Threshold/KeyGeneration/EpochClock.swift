@@ -85,6 +85,11 @@ public struct EpochClock: Hashable, Sendable, WireCodable {
 
 /// Each takes the height of the last block that the schedule has seen.
 extension KeySchedule {
+  /// Whether the block at `height` is the first of an epoch.
+  public func opensEpoch(_ height: Height) -> Bool {
+    settings.isOn && clock.startsEpoch(height, epochBlocks: settings.epochBlocks)
+  }
+
   /// Whether the block at `height` opens the last quarter of its epoch. True once in each epoch.
   public func opensLastQuarter(_ height: Height) -> Bool {
     settings.isOn && !clock.isExtended

@@ -17,15 +17,27 @@ public struct HandoverTerms: Hashable, Sendable {
   public var sparesSilentHolders: Bool
   /// The holders of whom the chain has heard nothing since validators proposed the change (CHANGE-11).
   public var silentSinceProposal: [PublicKey] = []
+  /// Whether successors that lack a present holder make a fresh group key (REKEY-4). Earlier versions reshare the old one.
+  public var retiresGroupKeys: Bool = false
+  /// Whether the change whose turn it is asks for a fresh group key, although nobody leaves (REKEY-7).
+  public var isFreshKeyWanted: Bool = false
 
   public init(areCommitteeKeysReady: Bool = true, isBatchLocked: Bool = false, sparesSilentHolders: Bool = false) {
     self.sparesSilentHolders = sparesSilentHolders
     self.areCommitteeKeysReady = areCommitteeKeysReady
     self.isBatchLocked = isBatchLocked
   }
+
+  /// REKEY-4: whoever leaves takes its shares along, and nobody can make it erase them.
+  func needsFreshKey(from holders: KeyCommittee, to successors: KeyCommittee) -> Bool {
+    guard retiresGroupKeys else { return false }
+    let isAnybodyLeaving = !holders.keys.allSatisfy(successors.keys.contains) && !Mutant.has(.leaverKeepsGroupKey)
+    return isFreshKeyWanted || isAnybodyLeaving
+  }
 }
 
-/// One attempt to give the group key to another committee: the phases of its resharing, and then the wait until it takes over.
+/// One attempt to let another committee sign: the phases of its ceremony, and then the wait until it takes over. The ceremony
+/// reshares the group key or makes a fresh one, and the waits are the same for both.
 public struct Handover: Hashable, Sendable, WireCodable {
   private struct Wait {
     let blocks: UInt64
@@ -56,6 +68,14 @@ public struct Handover: Hashable, Sendable, WireCodable {
   /// The place of the complaints among the phases, counted from 1.
   private static let complaintsPhase: Int = 3
 
+  /// The bits of the first byte. Versions 5 and 6 have only the lower one.
+  private static let awaitsEveryDealerBit: UInt8 = 1
+  private static let makesFreshKeyBit: UInt8 = 2
+
+  /// REKEY-4: whether the successors make a fresh group key. It is fixed at the start, so an upgrade does not alter a hand-over.
+  public let makesFreshKey: Bool
+  /// REKEY-5: nil until the successors have proven their shares of a fresh key.
+  public internal(set) var retirement: KeyRetirement?
   /// Whether every dealer gets the long wait.
   private let awaitsEveryDealer: Bool
   /// The blocks that ended the phases so far.
@@ -66,7 +86,8 @@ public struct Handover: Hashable, Sendable, WireCodable {
   /// The block from which only a locked batch holds the hand-over up. No batch closes from then on.
   public private(set) var dueSince: Height?
 
-  init(startingAt height: Height, time: Timestamp, awaitsEveryDealer: Bool = false) {
+  init(startingAt height: Height, time: Timestamp, makesFreshKey: Bool, awaitsEveryDealer: Bool = false) {
+    self.makesFreshKey = makesFreshKey
     self.awaitsEveryDealer = awaitsEveryDealer
     since = height
     sinceTime = time
@@ -107,8 +128,11 @@ public struct Handover: Hashable, Sendable, WireCodable {
       && !resharing.silentDealers.isEmpty && !Mutant.has(.hastyResharingCounts)
   }
 
-  /// CHANGE-4, in each block once the successors have proven their shares: whether they take over after this one.
-  mutating func isDue(at height: Height, faults: Int, _ terms: KeyScheduleTerms) -> Bool {
+  /// CHANGE-4, in each block once the successors have proven their shares: whether they take over from `holders` after this one.
+  mutating func isDue(at height: Height, from holders: KeyCommittee, _ terms: KeyScheduleTerms) -> Bool {
+    retirement?.endBlock(height, quorum: Int(holders.threshold), terms)
+    // Batches go on closing meanwhile, because a lost key makes this wait a long one.
+    guard retirement?.isSettled != false else { return false }
     let state = terms.handover ?? HandoverTerms()
     if dueSince == nil {
       guard state.areCommitteeKeysReady || hasPassed(.long(under: terms), at: height, time: terms.time) else {
@@ -117,7 +141,7 @@ public struct Handover: Hashable, Sendable, WireCodable {
       dueSince = height
     }
     guard state.isBatchLocked, !Mutant.has(.handoverDuringLock), let dueSince else { return true }
-    return height - dueSince >= BarrierRule.noticeBlocks(faults: faults)
+    return height - dueSince >= BarrierRule.noticeBlocks(faults: (holders.keys.count - 1) / 3)
   }
 
   private func hasPassed(_ wait: Wait, at height: Height, time: Timestamp) -> Bool {
@@ -125,21 +149,26 @@ public struct Handover: Hashable, Sendable, WireCodable {
   }
 
   public func encode(to writer: inout WireWriter) {
-    writer.write(awaitsEveryDealer)
+    writer.write((awaitsEveryDealer ? Self.awaitsEveryDealerBit : 0) | (makesFreshKey ? Self.makesFreshKeyBit : 0))
     writer.write(UInt32(truncatingIfNeeded: phaseEnds.count))
     for height in phaseEnds { writer.write(height) }
     writer.write(since)
     writer.write(sinceTime)
     writer.write(dueSince != nil)
     if let dueSince { writer.write(dueSince) }
+    if makesFreshKey { writer.write(retirement) }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
-    awaitsEveryDealer = try reader.readBool()
+    let bits: UInt8 = try reader.read()
+    guard bits <= Self.awaitsEveryDealerBit | Self.makesFreshKeyBit else { throw reader.invalid("kind of a hand-over") }
+    awaitsEveryDealer = bits & Self.awaitsEveryDealerBit != 0
+    makesFreshKey = bits & Self.makesFreshKeyBit != 0
     for _ in 0..<(try reader.readCount(limit: Self.phases)) { phaseEnds.append(try reader.readOrdinal()) }
     since = try reader.readOrdinal()
     sinceTime = try reader.read()
     dueSince = try reader.readBool() ? try reader.readOrdinal() : nil
+    if makesFreshKey { retirement = try reader.readOptional() }
   }
 }
 

@@ -137,8 +137,8 @@ public struct KeyGeneration: Sendable {
   var wouldPassOverHolders: Bool {
     guard let awaited else { return false }
     // Silence never fails this phase, but it costs a holder the chance to complain about a wrong share.
-    if phase == .complaints { return awaited.contains(where: { ceremony.dealers.contains($0) }) }
-    guard awaited.allSatisfy(ceremony.dealers.contains) else { return false }
+    if phase == .complaints { return awaited.contains(where: { !ceremony.isNewcomer($0) }) }
+    guard !awaited.contains(where: ceremony.isNewcomer) else { return false }
     let spoken = phase == .keys ? keyed.count : keyed.count - awaited.count
     return spoken >= ceremony.threshold
   }
@@ -159,6 +159,8 @@ public struct KeyGeneration: Sendable {
     switch phase {
     case .failed(.tooFewKeys): return awaited { hasPublishedKey($0) }
     case .failed(.tooFewAlive): return awaited { isAlive($0) }
+    // The dealers of a fresh key are its recipients, and need nothing but their presence to deal.
+    case .failed(.tooFewDealings) where ceremony.source == .fresh: return silentDealers
     default: return []
     }
   }
@@ -343,7 +345,7 @@ public struct KeyGeneration: Sendable {
 
   /// As `endPhase`, but of the required recipients only the newcomers must have spoken (CHANGE-10).
   mutating func endPhaseSparingHolders() {
-    let newcomers = ceremony.required.filter { !ceremony.dealers.contains(ceremony.recipients[Int($0) - 1]) }
+    let newcomers = ceremony.required.filter { ceremony.isNewcomer(ceremony.recipients[Int($0) - 1]) }
     endBlock(deadline, requiring: newcomers)
   }
 

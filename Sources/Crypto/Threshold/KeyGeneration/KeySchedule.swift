@@ -1,5 +1,6 @@
 // Which shares sign, and when new ones are made: the first key at genesis, then new shares of the same key each epoch, for
-// the committee as it is or for the one that succeeds it. Pure, like one key generation: a function of the chain's messages.
+// the committee as it is or for the one that succeeds it, and a fresh key when a holder leaves. Pure, like one key generation: a
+// function of the chain's messages.
 
 public import Primitives
 public import Sodium
@@ -142,15 +143,19 @@ public struct KeySchedule: Sendable {
   }
 
   private mutating func start(epoch: Epoch, at height: Height) {
-    let source = replacement.isUnderWay ? .fresh : active.map { Ceremony.Source.resharing($0) } ?? .fresh
+    let retiring = handover?.makesFreshKey == true ? active : nil
+    let reshared = replacement.isUnderWay || retiring != nil ? nil : active
+    let source = reshared.map { Ceremony.Source.resharing($0) } ?? .fresh
     runningSince = height
     retryAt = nil
     let recipients = successors ?? holders
     running = Ceremony(
-      chain: chain, epoch: epoch, attempt: failuresInARow, source: source, dealers: holders.keys,
+      chain: chain, epoch: epoch, attempt: failuresInARow, source: source,
+      dealers: retiring == nil ? holders.keys : recipients.keys,
       recipients: recipients.keys, threshold: Int(recipients.threshold), windows: windows(for: source, at: height),
       excused: holders.keys.filter { key in missed.count { $0 == key } >= Self.patience },
-      dealsFromRepairedShares: repairedSharesDealFrom.map { height >= $0 } ?? false
+      dealsFromRepairedShares: repairedSharesDealFrom.map { height >= $0 } ?? false,
+      predecessors: retiring.map { Ceremony.Predecessors(holders: holders.keys, keys: $0) }
     ).map { KeyGeneration($0, scheme: scheme, startingAt: height) }
   }
 
@@ -172,9 +177,21 @@ public struct KeySchedule: Sendable {
     running == nil ? .wrongPhase : running?.apply(message)
   }
 
-  /// REKEY-2: a validator's signature on the proposed succession, from the chain. Anything invalid is ignored.
+  /// The succession that takes the validators' signatures: of a lost key (REKEY-2), or of one that retires (REKEY-5).
+  public var proposedSuccession: KeySuccession? { replacement.proposed ?? handover?.retirement?.succession }
+
+  /// REKEY-5: the succession that the state names and has no certificate of.
+  public var uncertifiedSuccession: KeySuccession? {
+    handover?.retirement.flatMap { $0.isCertified ? nil : $0.succession }
+  }
+
+  /// REKEY-5: the chain has brought a valid certificate of that succession.
+  public mutating func noteCertifiedSuccession() { handoverRecord.current?.retirement?.noteCertificate() }
+
+  /// A validator's signature on the proposed succession, from the chain. Anything invalid is ignored.
   public mutating func endorse(_ endorsement: KeySuccession.Endorsement) {
     replacement.endorse(endorsement, chain: chain, scheme: scheme)
+    handoverRecord.current?.retirement?.endorse(endorsement, chain: chain, scheme: scheme)
   }
 
   /// After the last message of the block at this height. `next`: the committee that is to succeed this one.
@@ -194,7 +211,7 @@ public struct KeySchedule: Sendable {
     let isChanging = successors != nil
     endBlockOfCeremony(height, terms)
     switch running?.phase {
-    case .done(let keys): complete(with: keys, at: height)
+    case .done(let keys): complete(with: keys, at: height, time: terms.time)
     case .failed(let failure): steps = fail(failure, at: height, terms)
     case .keys, .dealing, .complaints, .life, nil: break
     }
@@ -208,7 +225,7 @@ public struct KeySchedule: Sendable {
     // CHANGE-2: a hand-over takes the place of the resharing of an epoch that begins meanwhile.
     guard handover == nil else { return handOverIfDue(at: height, terms) }
     steps += renewShares(at: height, next: nil, formerKey: formerKey)
-    if let next, !isChanging { steps += beginChange(to: next, at: height, time: terms.time) }
+    if let next, !isChanging { steps += beginChange(to: next, at: height, terms) }
     return steps
   }
 
@@ -220,8 +237,10 @@ public struct KeySchedule: Sendable {
     if handover == nil { ceremony.endBlock(height) }
     handoverRecord.current?.advance(&ceremony, to: height, terms)
     running = ceremony
-    guard handover?.wasTooHasty(for: ceremony) == true else { return }
-    startHandover(Handover(startingAt: height, time: terms.time, awaitsEveryDealer: true), at: height)
+    guard let handover, handover.wasTooHasty(for: ceremony) else { return }
+    let patient = Handover(
+      startingAt: height, time: terms.time, makesFreshKey: handover.makesFreshKey, awaitsEveryDealer: true)
+    startHandover(patient, at: height)
   }
 
   /// A resharing must be over before its epoch is (TSS-10). An epoch whose end is fixed has had its minimum time.
@@ -254,11 +273,12 @@ public struct KeySchedule: Sendable {
   }
 
   /// CHANGE-2: the new shares come from those that sign, so any that were being made for the next epoch are given up.
-  private mutating func beginChange(to next: KeyCommittee, at height: Height, time: Timestamp) -> [Step] {
-    guard next != holders else { return [.holdersKept] }
+  private mutating func beginChange(to next: KeyCommittee, at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
+    let makesFreshKey = terms.handover?.needsFreshKey(from: holders, to: next) == true
+    guard next != holders || makesFreshKey else { return [.holdersKept] }
     guard active != nil, !replacement.isUnderWay, !areChangesPaused else { return [] }
     successors = next
-    startHandover(Handover(startingAt: height, time: time), at: height)
+    startHandover(Handover(startingAt: height, time: terms.time, makesFreshKey: makesFreshKey), at: height)
     return [.handoverBegan]
   }
 
@@ -276,35 +296,36 @@ public struct KeySchedule: Sendable {
 
   /// CHANGE-4
   private mutating func handOverIfDue(at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
-    let faults = (holders.keys.count - 1) / 3
-    guard pending != nil, handoverRecord.current?.isDue(at: height, faults: faults, terms) == true else { return [] }
-    handoverRecord.current = nil
+    guard pending != nil, handoverRecord.current?.isDue(at: height, from: holders, terms) == true else { return [] }
+    if let retirement = handoverRecord.current.take()?.retirement {
+      successions.append(ActivatedSuccession(retirement.succession, activatedAt: height))
+    }
     return activatePending()
   }
 
-  private mutating func complete(with keys: GroupKeys, at height: Height) {
+  private mutating func complete(with keys: GroupKeys, at height: Height, time: Timestamp) {
     running = nil
     failuresInARow = 0
     missed = []
     lastFailure = nil
     // The first key signs from its own block on; there is nobody to hand over to it.
     guard let oldKey = active?.groupKey else { return active = keys }
-    if replacement.isUnderWay {
-      let succession: KeySuccession = KeySuccession(
-        generation: generation.saturatingAdding(1), oldKey: oldKey, newKey: keys.groupKey, height: height,
-        committee: holders.keys)
-      replacement.propose(succession, for: keys)
-    } else {
-      pending = keys
-      replacement = KeyReplacement()
-    }
+    let succession = KeySuccession(
+      generation: generation.saturatingAdding(1), oldKey: oldKey, newKey: keys.groupKey, height: height,
+      committee: holders.keys)
+    guard !replacement.isUnderWay else { return replacement.propose(succession, for: keys) }
+    pending = keys
+    replacement = KeyReplacement()
+    if handover?.makesFreshKey == true { handoverRecord.current?.retirement = KeyRetirement(succession, time: time) }
   }
 
   private mutating func fail(_ failure: KeyGenerationFailure, at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
     let steps: [Step] = successors == nil ? [] : [failedChange(under: terms)]
     let absent: [PublicKey] = running?.missed ?? []
     // REKEY-1: a failure that is blamed on an absent validator cannot repeat for ever. Any other one can.
-    let suggestsLoss: Bool = failure == .tooFewDealings || (isPatienceSpent && successors == nil && absent.isEmpty)
+    // A fresh key is dealt without the old shares, so its failure says nothing about them.
+    let lacksShares = failure == .tooFewDealings && handover?.makesFreshKey != true
+    let suggestsLoss: Bool = lacksShares || (isPatienceSpent && successors == nil && absent.isEmpty)
     missed += absent.filter(holders.keys.contains)
     running = nil
     failuresInARow = failuresInARow.saturatingAdding(1)
@@ -380,8 +401,9 @@ public struct KeySchedule: Sendable {
   /// The key that certifies the block at `height`, as far as this schedule knows.
   public func groupKey(at height: Height) -> PublicKey? { successions.groupKey(at: height) ?? active?.groupKey }
 
-  /// The height up to which `groupKey(at:)` is certain, for a schedule that has seen the block at `height`. A replacement
-  /// takes three failed resharings, and the second and third start at least `epochBlocks` apart.
+  /// The height up to which `groupKey(at:)` is certain for the present committee's blocks, for a schedule that has seen the block at
+  /// `height`. Replacing a lost key takes three failed resharings, and the second and third start at least `epochBlocks` apart. A
+  /// later committee may have a fresh key at any height (REKEY-4).
   public func keyHorizon(after height: Height) -> Height {
     replacement.strikes == 0 ? height.saturatingAdding(settings.epochBlocks) : height
   }

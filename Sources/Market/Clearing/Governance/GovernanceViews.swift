@@ -44,6 +44,16 @@ extension ClearingHouse {
   /// ATTEST-2: for which validator a key attests.
   public var attesters: Attesters { market.rulebook.governance.attesters }
 
+  /// Whether the block at `height` installed the present committee.
+  public func isCommitteeInstalled(at height: Height) -> Bool {
+    market.rulebook.governance.validatorSet.isInstalled(at: height)
+  }
+
+  /// REKEY-4: whether a block above `height` has taken a key out of the set.
+  public func hasValidatorLeft(after height: Height) -> Bool {
+    market.rulebook.governance.validatorSet.hasKeyLeft(after: height)
+  }
+
   /// Identity keys of a committee, present or past.
   public func committeeKeys(_ number: Epoch) -> [PublicKey]? {
     market.rulebook.governance.validatorSet.keys(ofCommittee: number)

@@ -7,8 +7,9 @@ enum ValidatorActions {
   // MARK: Blocks
 
   static func beginBlock(_ input: BlockInput, in market: inout MarketState) {
-    let context = context(in: market)
-    let effects = market.rulebook.governance.beginBlock(input.membership, conduct: input.conduct, in: context)
+    var context = context(in: market)
+    let effects = market.rulebook.governance.beginBlock(input.membership, conduct: input.conduct, in: &context)
+    market.log.setNextChangeNumber(context.nextChange)
     apply(effects, in: &market)
   }
 

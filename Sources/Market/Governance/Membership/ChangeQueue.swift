@@ -32,6 +32,8 @@ public enum MembershipStep: Hashable, Sendable {
   case failAttempt(ChangeFailure)
   /// CHANGE-5: only these present validators kept its shares from being made, which costs the change no attempt.
   case retry(absent: [PublicKey])
+  /// REKEY-4: past validators hold shares of the group key, so a fresh one is due without a vote.
+  case requestFreshKey
 }
 
 /// The state against which a change is validated.
@@ -179,7 +181,7 @@ public struct ChangeQueue: StateTables {
     records.update(ChangeKey(id)) { $0.approvals.removeAll { $0 == voter } }
   }
 
-  /// A removal or addition that a rule of the book asks for, not a validator: approved from the start. False where it does
+  /// A change that a rule of the book asks for, not a validator: approved from the start. False where it does
   /// not fit, or the validator is in a change that shares are being made for; then it may be tried in a later block.
   mutating func changeByRule(
     _ change: ValidatorChange, cause: ChangeCause, under constraints: ChangeConstraints,

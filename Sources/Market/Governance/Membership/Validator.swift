@@ -256,6 +256,8 @@ public enum ChangeCause: UInt8, Sendable, WireByte {
   /// A rule asks for it: proven misbehaviour, or failing health.
   case evidence = 1
   case health = 2
+  /// REKEY-4: a validator that held shares of the group key has left under earlier rules.
+  case departure = 3
 }
 
 /// A change that is not in force yet.

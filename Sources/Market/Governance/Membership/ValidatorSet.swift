@@ -82,7 +82,17 @@ public struct ValidatorSet: StateTables {
   }
 
   /// Whether the block at this height installed the present committee.
-  func isInstalled(at height: Height) -> Bool { tables.history[CommitteeKey(committee.number)]?.since == height }
+  public func isInstalled(at height: Height) -> Bool { tables.history[CommitteeKey(committee.number)]?.since == height }
+
+  /// REKEY-4: whether a block above `height` has taken a key out of the set. Reads one record for each committee since then.
+  public func hasKeyLeft(after height: Height) -> Bool {
+    var number = committee.number
+    while number > 0, let later = tables.history[CommitteeKey(number)], later.since > height {
+      number -= 1
+      if keys(ofCommittee: number)?.allSatisfy(later.keys.contains) == false { return true }
+    }
+    return false
+  }
 
   /// J4: evidence about this committee still counts.
   func isAccountable(_ number: Epoch, at height: Height) -> Bool {
@@ -125,8 +135,8 @@ public struct ValidatorSet: StateTables {
     tables.history.put(CommitteeRecord(since: height, keys: validators.map(\.key)), for: CommitteeKey(number))
   }
 
-  /// V7: true if the keys changed, which begins the next committee.
-  mutating func adopt(_ new: [Validator], at height: Height) -> Bool {
+  /// V7: true if the keys changed. That begins the next committee, and so does a fresh group key (REKEY-4).
+  mutating func adopt(_ new: [Validator], hasFreshKey: Bool, at height: Height) -> Bool {
     let former: [Validator] = committee.validators
     invariant(new.count >= min(former.count, GovernanceLimits.minValidators), "a change left too few validators")
     invariant(new.count <= max(former.count, NetworkLimits.maxValidators), "a change added too many validators")
@@ -135,9 +145,9 @@ public struct ValidatorSet: StateTables {
       tables.members.put(validator, for: MemberKey(place))
     }
     committee.validators = new
-    guard new.map(\.key) != former.map(\.key) else { return false }
-    beginCommittee(at: height)
-    return true
+    let hasOtherKeys = new.map(\.key) != former.map(\.key)
+    if hasOtherKeys || hasFreshKey { beginCommittee(at: height) }
+    return hasOtherKeys
   }
 
   /// V7, VER-3: the present validators order the blocks after this one as the next committee.

@@ -92,6 +92,7 @@ private struct FailureWording {
     case .proposal: return "Then propose the change again."
     case .evidence: return "The removal is queued again by itself."
     case .health: return "Healing goes on once a standby is ready."
+    case .departure: return "The new key is requested again by itself, once a routine resharing has succeeded."
     }
   }
 }

@@ -54,6 +54,7 @@ extension ChangeCause {
     case .proposal: "proposal"
     case .evidence: "evidence"
     case .health: "health"
+    case .departure: "departure"
     }
   }
 }

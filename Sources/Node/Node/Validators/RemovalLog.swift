@@ -29,7 +29,8 @@ struct RemovalLog {
 
   private static func reason(for record: ChangeRecord, _ faults: HealthFaults) -> String {
     switch record.cause {
-    case .proposal: return "a quorum approved its \(record.change.newcomer == nil ? "removal" : "replacement")"
+    case .proposal, .departure:
+      return "a quorum approved its \(record.change.newcomer == nil ? "removal" : "replacement")"
     case .evidence: return "it is banned for conflicting signatures or outlying prices"
     case .health:
       let texts: [(fault: HealthFaults, text: String)] = [

@@ -183,6 +183,8 @@ public struct Overlay: Sendable {
       self.isValidator = isValidator
       accepted = Set(neighbours.filter { !$0.isDialled && $0.isActive }.map(\.key))
       (neighbours, tree) = ([], Tree())
+      // The group key may have retired with the committee, and past validators can certify any height under it (REKEY-5).
+      certified = 0
     }
     if maintainAt <= now { maintain(at: now, into: &effects) }
     graftIfDue(at: now, into: &effects)

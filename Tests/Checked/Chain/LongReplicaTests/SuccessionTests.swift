@@ -109,7 +109,11 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     // Those who left follow as observers.
     #expect(cluster.run(for: 120 * Self.second) { cluster.heights.allSatisfy { $0 > height + 3 } })
     #expect(cluster.run(for: 60 * Self.second) { cluster.nodes[4].certified > height })
-    for node in cluster.nodes { #expect(node.replica?.groupKey == key) }
+    // REKEY-4: from version 7 on, each of the two departures has retired a group key.
+    let retired = ProtocolRules(version: version).retiresGroupKeys ? 2 : 0
+    let present = try cluster.groupKey(following: key)
+    #expect(present.retired == retired)
+    for node in cluster.nodes { #expect(node.replica?.groupKey == present.key) }
     expectAgreement(cluster)
   }
 
@@ -199,7 +203,7 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     expectAgreement(cluster)
   }
 
-  /// Changes at random, while messages are lost and nodes crash and come back, one at a time: one chain, one key, and no
+  /// Changes at random, while messages are lost and nodes crash and come back, one at a time: one chain, one line of keys, and no
   /// standstill afterwards.
   @Test(arguments: 0..<TestVolume.choose(quick: 1, full: 4) * campaign) func committeesComeAndGoUnderFaults(
     seed: UInt64
@@ -248,7 +252,10 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     #expect(isWell, "\(cluster.heights) after \(height)")
     let epochs = Set(cluster.nodes.map { $0.committee?.epoch })
     #expect(epochs.count == 1 && (epochs.first.flatMap { $0 } ?? 0) >= 2, "\(epochs)")
-    for node in cluster.nodes { #expect(node.replica?.groupKey == key && node.replica?.consensus.isAmnesiac == false) }
+    let present = try cluster.groupKey(following: key).key
+    for node in cluster.nodes {
+      #expect(node.replica?.groupKey == present && node.replica?.consensus.isAmnesiac == false)
+    }
     expectAgreement(cluster)
   }
 
@@ -327,6 +334,18 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
 extension Cluster {
   func approved(_ id: ChangeID) -> Bool {
     nodes.contains { $0.replica?.clearing.changes.contains { $0.id == id && $0.record.approvedAt != nil } == true }
+  }
+
+  /// The key to which the certified successions in the first node's state lead from `first`, and how many they are.
+  func groupKey(following first: PublicKey) throws -> (key: PublicKey, retired: Int) {
+    let nobody = KeyCommittee(keys: [], threshold: 0)
+    var pin = KeyPin(chain: genesis.chain, groupKey: first, committee: nobody, height: 0, time: 0)
+    while let next = nodes[0].replica?.system.tables.certifiedSuccessions[
+      GenerationKey(UInt32(pin.retiredKeys.count + 1))]
+    {
+      try pin.follow(next)
+    }
+    return (pin.groupKey, pin.retiredKeys.count)
   }
 
   /// Runs until the first key is there.

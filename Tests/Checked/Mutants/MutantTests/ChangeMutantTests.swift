@@ -20,8 +20,12 @@ extension MutantTests {
       (.healingIgnoresOperators, .change(.healing), "HEAL-2: healing gives no operator more than f seats"),
       (.replayedKeyEndsDoubt, .change(.wipedAfterVoting), "RECONF-7: a node that replays its own admission"),
       (.successorsUnrepaired, .change(.lostSuccessorShares), "SHARE-9: a successor's share is repaired"),
+      (.leaverKeepsGroupKey, .change(.copiedDisks), "REKEY-4: a set that a key has left has a fresh group key"),
+      (.exposedKeyKept, Mutant.exposedKeyKept.arena, "REKEY-4: a key that past validators hold is replaced"),
+      (.successionEntryUnchecked, .change(.lostKey), "REKEY-5: the state keeps only true certificates"),
+      (.handoverAwaitsNoCertificate, .change(.lostKey), "REKEY-5: a succession is certified"),
     ] as [(Mutant, Arena, String)])
-  func `CHANGE-3 to CHANGE-11, HEAL-2, RECONF-7, SHARE-9: the violation names the broken promise`(
+  func `CHANGE-3 to CHANGE-11, HEAL-2, RECONF-7, REKEY-4, REKEY-5, SHARE-9: the violation names the broken promise`(
     mutant: Mutant, arena: Arena, rule: String
   ) {
     let violation = arena.violation(seed: 3, with: mutant)

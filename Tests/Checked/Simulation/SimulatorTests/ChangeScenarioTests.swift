@@ -8,7 +8,9 @@ import Testing
 
 @Suite struct ChangeScenarioTests {
   @Test(arguments: ChangeScenario.all)
-  func `CHANGE-1 to CHANGE-11, HEAL-2, RECONF-7, SHARE-9: every change ends as promised`(scenario: ChangeScenario) {
+  func `CHANGE-1 to CHANGE-11, HEAL-2, RECONF-7, REKEY-4, REKEY-5, SHARE-9: every change ends as promised`(
+    scenario: ChangeScenario
+  ) {
     for seed in 1...TestVolume.choose(quick: 1, full: 4) as ClosedRange<UInt64> {
       let report = scenario.run(seed: seed)
       #expect(report.violations.isEmpty, "seed \(seed): \(report.violations.prefix(3))")

@@ -33,11 +33,12 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case phaseAlternator, handoverSpoiler, ceremonyReplayer
   case planSpoiler
   case refusalForger
+  case successionForger
 
-  /// They are honest except in the resharing of a hand-over.
+  /// They are honest except in a hand-over.
   public static let ofHandovers: [AdversaryKind] = [
     .keyWithholder, .dealingWithholder, .acknowledgementWithholder, .proofWithholder, .phaseAlternator,
-    .handoverSpoiler, .ceremonyReplayer, .refusalForger,
+    .handoverSpoiler, .ceremonyReplayer, .refusalForger, .successionForger,
   ]
   /// They are honest except in elections.
   public static let ofElections: [AdversaryKind] = [
@@ -115,6 +116,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .handoverSpoiler: HandoverSaboteur(tools, .badShares)
     case .ceremonyReplayer: HandoverSaboteur(tools, .replay)
     case .refusalForger: HandoverSaboteur(tools, .forgedRefusals)
+    case .successionForger: SuccessionForger(tools)
     }
   }
 }
@@ -157,6 +159,8 @@ struct AdversaryView {
   /// The same for the sealing key and the coin key.
   @Boxed var sealingKeys: KeyGeneration?
   @Boxed var coinKeys: KeyGeneration?
+  /// The succession that waits for the old key's certificate in that state.
+  @Boxed var succession: KeySuccession?
 
   func generation(of ceremony: Digest) -> KeyGeneration? {
     [keys, sealingKeys, coinKeys].first { $0?.ceremony.id == ceremony } ?? nil

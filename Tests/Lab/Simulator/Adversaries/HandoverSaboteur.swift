@@ -1,4 +1,4 @@
-// Attacks the resharings that give the group key to another set (CHANGE-3, CHANGE-5, CHANGE-9, CHANGE-10). It is honest in
+// Attacks the ceremonies that give shares to another set (CHANGE-3, CHANGE-5, CHANGE-9, CHANGE-10). It is honest in
 // everything else, and so holds a share and is waited for. Its lane carries a probe in the place of what it withholds.
 
 import Execution
@@ -42,7 +42,7 @@ final class HandoverSaboteur: Adversary {
   }
 
   func sends(_ message: PeerMessage, to peer: ValidatorIndex, at view: AdversaryView, into lies: inout [Lie]) {
-    if let ceremony = view.keys?.ceremony, ceremony.dealers != ceremony.recipients, attempts.last?.id != ceremony.id {
+    if let ceremony = view.keys?.ceremony, ceremony.isForNextCommittee, attempts.last?.id != ceremony.id {
       attempts.append(ceremony)
     }
     lane.sends(message, to: peer, into: &lies) { $0.flatMap(rewrite) }
@@ -78,7 +78,7 @@ final class HandoverSaboteur: Adversary {
       return (attempt > 0 ? heard[attempts[attempt - 1].id] ?? [] : []) + [entry]
     case .forgedRefusals:
       let ceremony = attempts[attempt]
-      guard let index = ceremony.recipients.firstIndex(where: { !ceremony.dealers.contains($0) }) else {
+      guard let index = ceremony.recipients.firstIndex(where: ceremony.isNewcomer) else {
         return [entry]
       }
       let forged = SeatRefusal(in: ceremony.id, sender: Participant(index + 1), obstacle: .wrongClock, signedBy: signer)

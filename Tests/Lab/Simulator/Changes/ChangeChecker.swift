@@ -2,6 +2,7 @@
 // stored chain, so that its parts see the state before and after every block.
 
 import Clearing
+import Consensus
 import Execution
 import Governance
 import Ledger
@@ -17,6 +18,7 @@ final class ChangeChecker {
   private var queue: QueueChecker = QueueChecker()
   private var reasons: ReasonChecker = ReasonChecker()
   private var handovers: HandoverChecker = HandoverChecker()
+  private var retirements: RetirementChecker = RetirementChecker()
   /// Every outcome so far, oldest first.
   private(set) var outcomes: [ChangeOutcome] = []
 
@@ -56,6 +58,7 @@ final class ChangeChecker {
       queue.check(step, simulation)
       reasons.check(step, troubles, simulation)
       handovers.check(step, simulation)
+      retirements.check(step, at: block.header.timestamp, in: replay.executor, simulation)
       HealingChecker.check(step, replay.executor.clearing, troubles, simulation)
     }
   }

@@ -59,8 +59,11 @@ struct ChangeStep {
     }
   }
 
-  /// Whether other identity keys order the next block.
-  var handsOver: Bool { before.members.map(\.key) != after.members.map(\.key) }
+  /// Whether other identity keys order the next block, or the same ones with a fresh group key.
+  var handsOver: Bool {
+    before.members.map(\.key) != after.members.map(\.key)
+      || (before.keys.handover != nil && before.keys.generation != after.keys.generation)
+  }
 }
 
 extension ChangeOutcome {

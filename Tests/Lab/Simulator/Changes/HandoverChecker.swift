@@ -1,5 +1,5 @@
-// What a hand-over promises: the same group key, shares that exist on the successors' disks, a quorum that can vote, and time
-// for a locked batch.
+// What a hand-over promises: shares that exist on the successors' disks, a quorum that can vote, and time for a locked batch.
+// `RetirementChecker` has the promises about the group key.
 
 import Governance
 import Primitives
@@ -24,9 +24,6 @@ struct HandoverChecker {
       checkShares(step, simulation)
       checkVoters(step, simulation)
       checkLock(step, simulation)
-    }
-    if step.before.keys.successors != nil, step.before.keys.active?.groupKey != step.after.keys.active?.groupKey {
-      simulation.violate("CHANGE-4: a change keeps the group key", "height \(step.height)")
     }
     provenAt = HandoverStage(of: step.after.keys) == .proven ? provenAt ?? step.height : nil
   }

@@ -7,6 +7,8 @@ import Primitives
 public struct HandoverOptions: Sendable {
   /// The genesis parameter. A hand-over waits half as long for a member that it needs.
   public var epochSeconds: Int64 = 4
+  /// The genesis parameter, or nil for its default. A hand-over waits so long for the old key's certificate.
+  public var rekeySeconds: Int64?
   /// The chance of a crash as a hand-over enters a stage, in thousandths.
   public var strikePerMille: UInt64 = 0
   /// The share of the operators' proposals whose newcomer never runs, in thousandths.
@@ -20,7 +22,9 @@ public struct HandoverOptions: Sendable {
 
   public init() {}
 
-  var parameters: [ParameterValue] { [ParameterValue(.epochSeconds, epochSeconds)] }
+  var parameters: [ParameterValue] {
+    [ParameterValue(.epochSeconds, epochSeconds)] + (rekeySeconds.map { [ParameterValue(.rekeySeconds, $0)] } ?? [])
+  }
 
   func operatorName(of machine: Int) -> String { operators.indices.contains(machine) ? operators[machine] : "" }
 }

@@ -5,7 +5,7 @@ package import Threshold
 package enum HandoverStage: Int, CaseIterable, Comparable {
   /// The four phases of the resharing.
   case keys, dealing, complaints, proofs
-  /// The successors have their shares, and wait for their other keys or for a locked batch.
+  /// The successors have their shares, and wait for the old key's certificate, their other keys or a locked batch.
   case proven
 
   /// Nil while no hand-over is under way.

@@ -75,13 +75,14 @@ struct ReasonChecker {
     }
   }
 
-  /// Whether the key is a recipient's, and the chain lacks its encryption key or its proof although it was that one's turn. What a
-  /// Byzantine recipient says may be invalid, so it can always be blamed.
+  /// Whether the key is a recipient's, and the chain lacks its encryption key, its dealing of a fresh key or its proof although it
+  /// was that one's turn. What a Byzantine recipient says may be invalid, so it can always be blamed.
   private func wasSilent(_ key: PublicKey, in ceremony: Ceremony, _ simulation: Simulation) -> Bool {
     guard let index = ceremony.recipients.firstIndex(of: key) else { return false }
     guard simulation.isHonest(key) else { return true }
     let (keysPhase, proofsPhase) = (HandoverStage.keys.rawValue, HandoverStage.proofs.rawValue)
     let own = messages.filter { $0.sender == Participant(index + 1) }.map(\.body.phaseNumber)
+    if ceremony.source == .fresh, !own.contains(HandoverStage.dealing.rawValue) { return true }
     let hasDealingBegun = messages.contains { $0.body.phaseNumber > keysPhase }
     return !own.contains(hasDealingBegun ? proofsPhase : keysPhase)
   }

@@ -32,6 +32,10 @@ struct HandoverChain {
   var terms: HandoverTerms? = HandoverTerms()
   /// Whether the schedule is rebuilt from its stored records after every block.
   var restarts: Bool = false
+  /// REKEY-5: the members that sign a succession, and whether the chain brings the old key's certificate of it.
+  var endorsers: Set<Int> = []
+  var isSuccessionCertified: Bool = false
+  var rekeyAfter: Int64 = Duration64.day
 
   private let keepers: [ShareKeeper]
   private let first: KeyCommittee
@@ -57,13 +61,14 @@ struct HandoverChain {
   @discardableResult mutating func block(next: [Int]? = nil) throws -> [KeySchedule.Step] {
     height += 1
     time += blockTime
+    supportSuccession()
     if let running = schedule.running {
       for member in people.keys.indices where running.phaseNumber < silent[member] ?? .max {
         speak(as: member, in: running)
       }
     }
     var blockTerms = KeyScheduleTerms(
-      time: time, minimumEpoch: minimumEpoch, rekeyAfter: Duration64.day, dealsFromRepairedShares: true, handover: terms
+      time: time, minimumEpoch: minimumEpoch, rekeyAfter: rekeyAfter, dealsFromRepairedShares: true, handover: terms
     )
     blockTerms.minimumPhase = minimumPhase
     let steps = schedule.endBlock(height, next: next.map(committee), terms: blockTerms)
@@ -93,6 +98,16 @@ struct HandoverChain {
     return try nextSteps()
   }
 
+  private mutating func supportSuccession() {
+    guard let succession = schedule.proposedSuccession else { return }
+    for member in endorsers.sorted() {
+      guard let place = succession.committee.firstIndex(of: people.keys[member]) else { continue }
+      let signature = people.signers[member].sign(succession.signingBytes(chain: people.chain))
+      schedule.endorse(KeySuccession.Endorsement(validator: UInt16(place), signature: signature))
+    }
+    if isSuccessionCertified { schedule.noteCertifiedSuccession() }
+  }
+
   private mutating func speak(as member: Int, in running: KeyGeneration) {
     let ceremony = running.ceremony
     let seed = people.seed(member, ceremony.id.words.0)
@@ -107,7 +122,7 @@ struct HandoverChain {
       if cheats.contains(member), case .dealing(let dealing) = message.body {
         var bad = badDealing(
           dealing, ceremony, dealer: message.sender, seed: seed, share: [1] + Array(repeating: 0, count: 31))
-        bad.constantProof = nil
+        if ceremony.source != .fresh { bad.constantProof = nil }
         message = resigned(message, .dealing(bad), people, ceremony, by: member)
       }
       if schedule.apply(message) == nil { accepted[height, default: []].append(message) }
@@ -134,6 +149,7 @@ struct HandoverChain {
     fresh.restore(
       try WireReader.decode(KeySchedule.Record.self, from: schedule.record.wireBytes),
       supplement: try WireReader.decode(KeySchedule.Supplement.self, from: schedule.supplement.wireBytes),
+      successions: schedule.successions,
       handover: try WireReader.decode(HandoverRecord.self, from: schedule.handoverRecord.wireBytes),
       pace: try schedule.pace.map { try WireReader.decode(CeremonyPace.self, from: $0.wireBytes) })
     if let since = schedule.record.running?.since, since < height {
