@@ -3038,10 +3038,13 @@ components:
       required: [headers, certificate]
       properties:
         headers:
-          description: "Canonical bytes from the block's own header to the one before the certificate's; none where that is the block's own."
+          description: "Canonical bytes from the block's own header on; none if that is the certificate's."
           type: array
           items:
             $ref: "#/components/schemas/Hex"
+        history:
+          description: "Absent if the last of the headers is the parent of the certificate's."
+          $ref: "#/components/schemas/HistoryPath"
         certificate:
           $ref: "#/components/schemas/Certificate"
     Book:
@@ -3330,13 +3333,13 @@ components:
         id:
           type: integer
         kind:
-          description: "The kind and the summary are those that the change had while it was pending. Unless it has lapsed, the kind is add, remove, replace, replaceKey, address or data."
+          description: "The kind and the summary are those that the change had while it was pending. Unless it has lapsed, the kind is add, remove, replace, replaceKey, groupKey, address or data."
           type: string
         summary:
           type: string
         cause:
           type: string
-          enum: [proposal, evidence, health]
+          enum: [proposal, evidence, health, departure]
         wasApproved:
           description: "Whether a quorum or a rule had decided it."
           type: boolean
@@ -4017,7 +4020,7 @@ components:
           description: "Number of times the group key has been replaced."
           type: integer
         state:
-          description: "failing means that resharings lack shares. generating and endorsing mean that the key is being replaced."
+          description: "failing means that resharings lack shares. generating and endorsing mean that a lost key is being replaced."
           type: string
           enum: [none, active, failing, generating, endorsing]
         committee:
@@ -4026,7 +4029,7 @@ components:
           items:
             $ref: "#/components/schemas/Hash"
         successions:
-          description: "Oldest first."
+          description: "Oldest first. With after or from, only those that were asked for."
           type: array
           items:
             $ref: "#/components/schemas/KeySuccession"
@@ -4170,6 +4173,19 @@ components:
       description: "Bytes in lower-case hexadecimal."
       type: string
       pattern: "^([0-9a-f]{2})*$"
+    HistoryPath:
+      description: "The Merkle path from the last of the headers to the history root in the certificate's header. It takes the place of the headers between them."
+      type: object
+      required: [blocks, path]
+      properties:
+        blocks:
+          description: "The number of blocks under that root."
+          type: integer
+        path:
+          description: "Siblings, lowest first."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hash"
     HomeLink:
       description: "A shard's link to its anchor."
       type: object
@@ -4450,6 +4466,9 @@ components:
             $ref: "#/components/schemas/KeyEndorsement"
         committeeProof:
           description: "The certificate and header of the last block that `oldKey` certified (LINK-12). Absent if the node never had that block, and before the latest 16 successions."
+          $ref: "#/components/schemas/Hex"
+        certified:
+          description: "The certificate and record by which `oldKey` names `newKey` (REKEY-5). Absent if `oldKey` was lost."
           $ref: "#/components/schemas/Hex"
     LatencyQuantiles:
       type: object
@@ -6344,6 +6363,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Hex"
+        history:
+          description: "Absent if the last of the headers is the parent of the certified one."
+          $ref: "#/components/schemas/HistoryPath"
         roots:
           description: "Only if no header names the root after the receipt's block: the record of recent roots in the state at height."
           $ref: "#/components/schemas/ReceiptInclusionRoots"
@@ -8675,7 +8697,7 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure, correction]
+          enum: [add, remove, replace, replaceKey, groupKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure, correction]
         summary:
           type: string
         values:
@@ -8707,7 +8729,7 @@ components:
           description: "Number of failed key generations for this change (CHANGE-5). It is dropped after the third or, with seven or more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not count."
           type: integer
         stage:
-          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, upgrade, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
+          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, upgrade, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: succession, committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
           type: string
         awaited:
           description: "The names of those who hold it up. A newcomer has its proposed name."
@@ -8719,7 +8741,7 @@ components:
           type: integer
         cause:
           type: string
-          enum: [proposal, evidence, health]
+          enum: [proposal, evidence, health, departure]
         lapsesAt:
           description: "When it lapses without a quorum (VOTE-1). Absent once it is approved, and before protocol version 7."
           $ref: "#/components/schemas/Time"

@@ -110,7 +110,7 @@ public struct ChangeReport {
     guard rules.changesValidatorsPromptly else { return missingGroupKey ?? nextEpoch }
     if let ahead = changeAhead(of: id) { return ahead }
     // CHANGE-2: a change of only an address or data needs no shares.
-    let needsShares = record.change.newKey != nil || record.change.leaver != nil
+    let needsShares = record.change.newKey != nil || record.change.leaver != nil || record.change == .newGroupKey
     return (needsShares ? missingGroupKey : nil) ?? .nextBlock
   }
 
@@ -173,7 +173,8 @@ public struct ChangeReport {
     guard let successors = keys.successors else { return .nextBlock }
     let names = description.names.within(change)
     if let running = keys.running {
-      var standing = Self.phase(running.phase, awaiting: running.silent.map(names.label))
+      let goal = keys.handover?.makesFreshKey == true ? "shares of a new group key" : "shares for the new set"
+      var standing = Self.phase(running.phase, of: goal, awaiting: running.silent.map(names.label))
       for key in running.silent {
         guard let obstacle = obstacles[key] else { continue }
         standing.waitsFor += "; \(names.label(key)) cannot vote because \(obstacle.cause)"
@@ -183,12 +184,24 @@ public struct ChangeReport {
     guard let handover = keys.handover else {
       return Standing(.epoch, "\(endOfEpoch), when the new shares take effect")
     }
+    if let retirement = handover.retirement, !retirement.isSettled {
+      return signatures(on: retirement.succession, names: names)
+    }
     guard handover.dueSince == nil else { return Standing(.sealedBatch, "the opening of a batch of sealed orders") }
     let awaited = successors.keys.filter(awaitedForCommitteeKeys.contains).map(names.label)
     return Standing(.committeeKeys, "the new set's keys for sealed orders and elections", from: awaited)
   }
 
-  private static func phase(_ phase: KeyGeneration.Phase, awaiting names: [String]) -> Standing {
+  /// REKEY-5: a quorum of the present validators signs the succession, and so does the present key.
+  private func signatures(on succession: KeySuccession, names: ValidatorNames) -> Standing {
+    guard succession.endorsements.count < voters.quorum else {
+      return Standing(.succession, "the old group key to certify the new one")
+    }
+    let silent = succession.committee.enumerated().filter { !succession.isEndorsed(by: UInt16($0.offset)) }
+    return Standing(.succession, "signatures on the new group key", from: silent.map { names.label($0.element) })
+  }
+
+  private static func phase(_ phase: KeyGeneration.Phase, of goal: String, awaiting names: [String]) -> Standing {
     let (stage, messages): (ChangeStage, String) =
       switch phase {
       case .keys: (.keys, "encryption keys")
@@ -196,6 +209,6 @@ public struct ChangeReport {
       case .complaints: (.acknowledgements, "acknowledgements")
       case .life, .done, .failed: (.proofs, "proofs of possession")
       }
-    return Standing(stage, "shares for the new set: \(messages)", from: names)
+    return Standing(stage, "\(goal): \(messages)", from: names)
   }
 }

@@ -93,6 +93,20 @@ import Threshold
     #expect(rotation.awaited == ["v0", "v1", "v2", "v3"] && rotation.values.map(\.name) == ["key", "address"])
   }
 
+  @Test func `REKEY-7 A vote for a group key waits while the key is in doubt, and then says what is being made`() throws
+  {
+    let chamber = Chamber()
+    try chamber.decide(.newGroupKey)
+    #expect(report(chamber, schedule(of: chamber) { $0.failuresInARow = 8 }).map(\.stage) == ["groupKey"])
+    var (keys, terms) = (schedule(of: chamber), HandoverTerms())
+    (terms.retiresGroupKeys, terms.isFreshKeyWanted) = (true, true)
+    #expect(keys.endBlock(10, next: keys.holders, terms: .init(handover: terms)) == [.handoverBegan])
+    chamber.block([.scheduleNext])
+    let change = try #require(report(chamber, keys).first)
+    #expect(change.kind == "groupKey" && change.summary == "replace the group key")
+    #expect(change.waitsFor == "shares of a new group key: encryption keys from v0, v1, v2, v3")
+  }
+
   @Test func `CHANGE-9 A resharing says why a node that it waits for cannot vote`() throws {
     let chamber = Chamber()
     try chamber.decide(.replace(chamber.keys[3], by: Chamber.new(7)))
