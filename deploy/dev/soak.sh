@@ -4,6 +4,7 @@
 #   deploy/dev/soak.sh                 four validators with retention
 #   deploy/dev/soak.sh services        an anchor, a shard, a link, a private book and feeders
 #   deploy/dev/soak.sh replacements    validators that are replaced and lose their quorum, in the spread thread layout
+#   deploy/dev/soak.sh successions     new group keys beside a link, a shard, a vault and a pinned client
 #   deploy/dev/soak.sh damage          instead, one flipped bit in each of 200 copies of a network
 #
 # Without --executable it builds this checkout. `services` and `damage` need novation-lab beside the executable.
@@ -20,7 +21,7 @@ done
 command -v setpriv >/dev/null || refuse "needs setpriv: apt-get install util-linux"
 
 script=soak.py
-if [[ ${1:-} =~ ^(services|replacements|damage)$ ]]; then
+if [[ ${1:-} =~ ^(services|replacements|successions|damage)$ ]]; then
   script=$1.py
   shift
 fi
@@ -28,4 +29,10 @@ case " $* " in
   *" --executable"[\ =]* | *" --help "* | *" -h "*) ;;
   *) deploy/build.sh release --lab ;;
 esac
-PYTHONPATH=Tests/Compatibility/Release exec "$python" -B "Tests/EndToEnd/Soak/$script" "$@"
+modules=Tests/Compatibility/Release
+if [ "$script" = successions.py ]; then
+  deploy/dev/vault-tools.sh
+  python=$PWD/.build/vault-python/bin/python
+  modules+=:Tests/EndToEnd/Vault:Sources/SDK/Python
+fi
+PYTHONPATH=$modules exec "$python" -B "Tests/EndToEnd/Soak/$script" "$@"

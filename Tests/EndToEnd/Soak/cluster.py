@@ -39,13 +39,13 @@ class Validator(Node, Child):
 
 
 class Cluster:
-    """A new devnet of four validators, not yet running."""
+    """A new devnet of four validators, not yet running. `options` go to `devnet up`."""
 
-    def __init__(self, program: Program, folder: Path, seed: int) -> None:
+    def __init__(self, program: Program, folder: Path, seed: int, *options: object) -> None:
         self.folder = folder
         try:
             self.chain = bytes.fromhex(
-                program.ask("devnet", "up", "--dir", folder, "--detach", "--seed", seed)["chainId"]
+                program.ask("devnet", "up", "--dir", folder, "--detach", "--seed", seed, *options)["chainId"]
             )
         finally:
             program.attempt("devnet", "down", "--dir", folder)

@@ -135,11 +135,7 @@ class Deployment:
         self.services[-1].start()
 
     def _open_link(self) -> None:
-        for here, there in ((self.anchor, self.peer), (self.peer, self.anchor)):
-            here.ask("account", "sub", "open", 1, "--key", SPONSOR)
-            here.ask("transfer", "--to", f"{SPONSOR}/1", "--amount", 1_000_000, "--key", SPONSOR)
-            terms = ("--peer", there.identity(), "--allowance", 1_000_000, "--subaccount", 1)
-            self.link = here.ask("link", "open", *terms, "--key", SPONSOR)["link"]
+        self.link = open_link(self.anchor, self.peer)
         ends = ("--from", self.anchor.validators[3].socket, "--to", self.peer.first.socket)
         self.program.run("link", "relay", *ends, "--once", "--key", self.anchor.folder / f"keys/{SPONSOR}.key")
         self._add("link-relayer", SPONSOR, "link", "relay", *ends)
@@ -178,6 +174,15 @@ class Deployment:
     def kill(self) -> None:
         for child in self.children:
             child.kill()
+
+
+def open_link(first: Network, second: Network) -> str:
+    for here, there in ((first, second), (second, first)):
+        here.ask("account", "sub", "open", 1, "--key", SPONSOR)
+        here.ask("transfer", "--to", f"{SPONSOR}/1", "--amount", 1_000_000, "--key", SPONSOR)
+        terms = ("--peer", there.identity(), "--allowance", 1_000_000, "--subaccount", 1)
+        link = here.ask("link", "open", *terms, "--key", SPONSOR)["link"]
+    return str(link)
 
 
 def arguments_of(pid_file: Path) -> list[str]:

@@ -7,6 +7,7 @@ import threading
 import time
 from collections import deque
 from pathlib import Path
+from typing import Any
 
 from background import Background
 from cluster import Validator
@@ -15,6 +16,20 @@ from promises import Occasion, Tally, lookup_fault, proof_fault
 
 # The manual's verifier, which shares no code with the node.
 VERIFIER = Path(__file__).resolve().parents[3] / "docs/examples/verify.py"
+
+
+class ManualVerifier:
+    """Verifies receipts as the manual's example does, and keeps the newest key that a proof has led to."""
+
+    def __init__(self, chain: bytes, group_key: str) -> None:
+        self._example = runpy.run_path(str(VERIFIER))
+        self._chain = chain
+        self.key = bytes.fromhex(group_key)
+
+    def __call__(self, document: Any) -> None:
+        successions = document["proof"]["certificate"].get("successions", [])
+        self.key = self._example["newest"](self.key, successions, self._chain)
+        self._example["receipt"](document, chain=self._chain, key=self.key)
 
 
 class Duties:
@@ -38,8 +53,7 @@ class Lookups:
     SHOWN = 5
 
     def __init__(self, chain: bytes, group_key: str, generator: random.Random) -> None:
-        verify = runpy.run_path(str(VERIFIER))["receipt"]
-        self._verify = functools.partial(verify, chain=chain, key=bytes.fromhex(group_key))
+        self._verify = ManualVerifier(chain, group_key)
         self._generator = generator
         self._duties: dict[Validator, Duties] = {}
         self._lock = threading.Lock()

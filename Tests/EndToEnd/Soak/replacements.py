@@ -30,10 +30,10 @@ class ReplacementSoak:
         self._options, self._cluster = options, cluster
         self._generator = random.Random(f"faults {options.seed}")
         self._injector = Injector(cluster, scratch / "backups", self._check)
-        self._group_key = cluster.validators[0].status()["groupKey"]
+        first_key = cluster.validators[0].status()["groupKey"]
         self._replacements: list[float] = []
         self._recoveries: list[float] = []
-        self._lookups = Lookups(cluster.chain, self._group_key, random.Random(f"lookups {options.seed}"))
+        self._lookups = Lookups(cluster.chain, first_key, random.Random(f"lookups {options.seed}"))
         for validator in cluster.validators:
             self._lookups.watch(validator)
         self._load = Load(cluster, lambda heard, validator: self._lookups.add(heard.receipt, validator))
@@ -67,7 +67,11 @@ class ReplacementSoak:
         wait("every validator to store every acknowledged block", is_all_found, pause=0.5)
         self._lookups.threads.stop()
         self._lookups.prove_all(self._cluster.validators)
-        return compare_validators(self._cluster.validators, self._load, self._group_key)
+        status = self._cluster.validators[0].status()
+        return [
+            *compare_validators(self._cluster.validators, self._load, status["groupKey"]),
+            Verdict("replacements without one new key", abs(len(self._replacements) - status["groupKeyGeneration"]), 0),
+        ]
 
     def judge_run(self) -> list[Verdict]:
         """What was measured so far, also of a run that broke off."""

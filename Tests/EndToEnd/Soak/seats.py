@@ -16,8 +16,8 @@ class ChangingCluster(Cluster):
     # Seconds for a new node to replay the whole chain.
     REPLAY_PATIENCE = 600
 
-    def __init__(self, program: Program, folder: Path, seed: int) -> None:
-        super().__init__(program, folder, seed)
+    def __init__(self, program: Program, folder: Path, seed: int, *options: object) -> None:
+        super().__init__(program, folder, seed, *options)
         self._program, self._seed = program, seed
         self._founders = set(self.validators)
         self._lines: dict[Validator, str] = {}
@@ -48,13 +48,13 @@ class ChangingCluster(Cluster):
     def replace_oldest(self, newcomer: Validator) -> float:
         """The three others vote. Returns the seconds from the last approval until the change is in force."""
         oldest, proposer, second, last = self.validators
-        self._vote(proposer, "propose", "replace", oldest.name, self._lines[newcomer])
+        self.vote(proposer, "propose", "replace", oldest.name, self._lines[newcomer])
         changes = proposer.get("/v1/validators").get("changes")
         require(changes, f"{proposer.name} does not list the change that it proposed")
         number = max(change["id"] for change in changes)
-        self._vote(second, "approve", number)
+        self.vote(second, "approve", number)
         began = time.monotonic()
-        self._vote(last, "approve", number, "--wait")
+        self.vote(last, "approve", number, "--wait")
         self.validators = [proposer, second, last, newcomer]
         return time.monotonic() - began
 
@@ -64,6 +64,8 @@ class ChangingCluster(Cluster):
         former.terminate()
         shutil.rmtree(former.home / "ledger")
 
-    def _vote(self, validator: Validator, *words: object) -> None:
-        key = validator.home / ("identity.key" if validator in self._founders else "keys/identity.key")
-        self._program.run("validator", *words, "--key", key, "--socket", validator.socket)
+    def identity_key(self, validator: Validator) -> Path:
+        return validator.home / ("identity.key" if validator in self._founders else "keys/identity.key")
+
+    def vote(self, validator: Validator, *words: object) -> None:
+        self._program.run("validator", *words, "--key", self.identity_key(validator), "--socket", validator.socket)

@@ -42,7 +42,8 @@ class ServiceSoak:
         self._options, self._deployment, self._venues = options, deployment, venues
         self._generator = random.Random(options.seed)
         self._on_anchor, self._on_shard = anchor_traders(deployment), shard_traders(deployment)
-        self._sender, self._client = Sender(deployment), BookClient(deployment, random.Random(options.seed))
+        self._sender = Sender(deployment.anchor, deployment.peer, deployment.link)
+        self._client = BookClient(deployment, random.Random(options.seed))
         self._bonds = deployment.shard_status()["bonds"]
         self._disturber = Disturber(deployment, scratch / "backups", self._check)
         self._memory: dict[Child, MemoryHistory] = {child: MemoryHistory() for child in deployment.children}

@@ -104,28 +104,29 @@ def anchor_traders(deployment: Deployment) -> Traders:
 
 
 class Sender:
-    """Sends cash over the link, a dollar at a time."""
+    """Sends cash over the link, a dollar at a time. It always names the key that the target had at the start."""
 
-    KEY = "bob"
-
-    def __init__(self, deployment: Deployment) -> None:
-        self._deployment = deployment
-        self._peer = deployment.peer.identity()
+    def __init__(self, source: Network, target: Network, link: str, key: str = "bob") -> None:
+        self._source, self._target, self._link, self._key = source, target, link, key
+        self._peer = target.identity()
         self._expected = self._balances()
-        self.packets = 0
+        self.packets = self.failures = 0
 
     def _balances(self) -> list[Decimal]:
-        return [network.cash(self.KEY) for network in (self._deployment.anchor, self._deployment.peer)]
+        return [network.cash(self._key) for network in (self._source, self._target)]
 
     def step(self) -> float:
-        node = self._deployment.anchor.first
-        terms = (self._deployment.link, "--peer", self._peer, "--amount", 1, "--key", self.KEY)
+        node = self._source.first
+        terms = (self._link, "--peer", self._peer, "--amount", 1, "--key", self._key)
         done = node.program.attempt("link", "send", *terms, *PATIENCE, "--socket", node.socket, "--json")
         require(done.returncode != 4, f"a packet has no outcome: {done.stderr}")
         if packet := json.loads(done.stdout or "{}").get("packet"):
             moved = int(packet["outcome"] == "accepted")
             self._expected = [self._expected[0] - moved - Decimal(packet["fee"]), self._expected[1] + moved]
             self.packets += moved
+        if done.returncode != 0:
+            self.failures += 1
+            say(f"a packet from {node.name} failed: {done.stderr.strip()}")
         return 5
 
     def finish(self) -> int:
