@@ -68,10 +68,11 @@ test-systemd: dist lab ## the package, the tarball and the Ansible role on a rea
 
 ##@ Long searches and benchmarks
 
-soak: ## two hours under load: faults of validators and of all services, then replacements and losses of quorum
+soak: ## three hours under load: faults of validators and of all services, then replacements and new group keys
 	@deploy/dev/soak.sh
 	@deploy/dev/soak.sh services
 	@deploy/dev/soak.sh replacements
+	@deploy/dev/soak.sh successions
 
 campaign: lab ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh
