@@ -147,7 +147,9 @@ class VaultRecording:
 
     def _new_ethereum_key(self, name: str, *options: object) -> str:
         """Gives its address, which has ether."""
-        address = self._vault_program.run("new-key", self._keys / f"{name}.key", *options).strip()
+        address = self._vault_program.run(
+            "new-key", self._keys / f"{name}.key", *(options or ["--unencrypted"])
+        ).strip()
         self._chain.fund(address)
         return address
 

@@ -36,6 +36,21 @@ class VaultPackageTests(unittest.TestCase):
 
 
 class DestinationTests(unittest.TestCase):
+    def test_a_strict_trader_leaves_a_vault_to_the_extra_and_a_successor_ends_the_default_source(self) -> None:
+        net, sources = shared(), ["usdc-vault"]
+        proxy = FaultyProxy(net.socket)
+        self.addCleanup(proxy.stop)
+        proxy.edits["/v1/genesis"] = lambda genesis: genesis.update(custody={"sources": sources})
+        trader = net.trader("bob", self.enterContext(Client(proxy.url, timeout=PATIENCE)))
+        for call in (trader.sign, trader.submit):
+            with self.assertRaisesRegex(InvalidInput, "use withdraw of novation.vault.Vault"):
+                call(Withdraw(10, ADDRESS))
+        trader.strict = False
+        self.assertIn(ADDRESS.encode(), trader.sign(Withdraw(10, ADDRESS)).data)
+        sources.append("usdc-vault-2")
+        with self.assertRaisesRegex(InvalidInput, "give source: 0 for usdc-vault, 1 for usdc-vault-2"):
+            trader.submit(Withdraw(10, ADDRESS))
+
     def test_a_withdrawal_from_a_vault_is_signed_only_for_a_sound_address(self) -> None:
         net, sources = shared(), ["usdc-vault", "usdc-vaults"]
 
@@ -46,6 +61,7 @@ class DestinationTests(unittest.TestCase):
         self.addCleanup(proxy.stop)
         proxy.edits["/v1/genesis"] = name_sources
         trader = net.trader("bob", self.enterContext(Client(proxy.url, timeout=PATIENCE)))
+        trader.strict = False
         for action in (Withdraw(10, ADDRESS, 0), Withdraw(10, "reference", source=1, public=True)):
             self.assertIn(action.destination.encode(), trader.sign(action).data)
         with self.assertRaisesRegex(InvalidInput, "give source: 0 for usdc-vault, 1 for usdc-vaults"):

@@ -1,4 +1,4 @@
-"""Thefts that a watcher must stop: by a past committee, with stolen attestation keys, and by a lying Ethereum node."""
+"""Thefts that a watcher must stop: with stolen shares or attestation keys, and by a lying Ethereum node."""
 
 import time
 import unittest
@@ -10,27 +10,21 @@ from typing import ClassVar
 from local_chain import USD
 from signed_proofs import SECOND, Network, Proof, Withdrawal
 from vault_ethereum import DeployedVault, advance_clock, held_clock, new_wallet, withdrawal_id
-from vault_forgery import GroupKey, group_secret, read_shares
+from vault_forgery import stolen_key
 from vault_network import VaultNetwork
 from vault_processes import eventually
 
 
 class TheftTests(unittest.TestCase):
     net: ClassVar[VaultNetwork]
-    # Signs with the shares of three validators that have all been replaced.
-    retired: ClassVar[Network]
+    # Signs with the shares of three of the validators. test_faults_successions.py shows what those of past ones can do.
+    forger: ClassVar[Network]
 
     @classmethod
     def setUpClass(cls) -> None:
         cls.net = net = cls.enterClassContext(VaultNetwork())
-        chain_id, group_key = net.house.identity()
-        indices = {row["publicKey"]: row["index"] for row in net.house.read("/v1/validators")["validators"]}
-        leavers = net.house.quorum()
-        key = GroupKey(group_secret({indices[one.public_key]: read_shares(one, chain_id) for one in leavers}))
-        assert key.public == group_key, "the shares do not give the group key"
-        cls.retired = Network(chain_id, key)
-        for leaver in leavers:
-            net.replace(leaver)
+        cls.forger = stolen_key(net.house)
+        assert cls.forger.identity == net.house.identity(), "the shares do not give the group key"
         net.fund("alice", 5_000)
 
     def tearDown(self) -> None:
@@ -52,7 +46,7 @@ class TheftTests(unittest.TestCase):
         self.assertEqual([frozen["by"] for frozen in net.vault.logs("Frozen")[freezes:]], [net.watcher_key.address])
         self.assertRegex(watcher.log.read_text(), f"freezing the vault: .*{reason}")
 
-    # A past committee
+    # Stolen shares
 
     def real_withdrawal(self, amount: int, wallet: str) -> tuple[Withdrawal, Proof]:
         house = self.net.house
@@ -64,7 +58,7 @@ class TheftTests(unittest.TestCase):
         return withdrawal, proof
 
     def assert_never_paid(self, forgery: Withdrawal, reason: str) -> None:
-        vault, proof = self.net.vault, self.retired.prove(forgery)
+        vault, proof = self.net.vault, self.forger.prove(forgery)
         with self.watcher_that_freezes(reason):
             vault.request(proof)
             ready_at = self.net.chain.node.head.timestamp + vault.functions.DISPUTE_PERIOD().call()
@@ -74,23 +68,23 @@ class TheftTests(unittest.TestCase):
         self.assertEqual(vault.pay_refusal(proof), "not requested")
         self.assertEqual(self.net.chain.token_balance(forgery.destination.decode()), 0)
 
-    def test_a_retired_committee_s_invented_withdrawal_is_never_paid_while_a_watcher_runs(self) -> None:
+    def test_a_forger_s_invented_withdrawal_is_never_paid_while_a_watcher_runs(self) -> None:
         now, thief = time.time_ns(), new_wallet().encode()
         forgery = Withdrawal(777, bytes(range(32)), 4_000 * USD, thief, 1, 0, now, now, now + 86_400 * SECOND)
         self.assert_never_paid(forgery, "no such open withdrawal")
 
-    def test_a_retired_committee_s_forgery_with_a_real_number_is_never_paid_while_a_watcher_runs(self) -> None:
+    def test_a_forgery_with_a_real_number_is_never_paid_while_a_watcher_runs(self) -> None:
         real, _ = self.real_withdrawal(20, new_wallet())
         self.assert_never_paid(replace(real, destination=new_wallet().encode()), "other terms")
 
-    def test_a_retired_committee_s_longer_period_is_never_paid_while_a_watcher_runs(self) -> None:
+    def test_a_forger_s_longer_period_is_never_paid_while_a_watcher_runs(self) -> None:
         # Its owner would wait for the refund, and then have the vault pay too.
         real, proof = self.real_withdrawal(20, new_wallet())
         forgery = replace(real, payable_until=real.payable_until + 86_400 * SECOND)
         self.assertEqual(forgery.id, withdrawal_id(proof))
         self.assert_never_paid(forgery, "another payment period")
 
-    def test_a_retired_committee_s_forgery_is_never_paid_while_the_network_has_no_quorum(self) -> None:
+    def test_a_forgery_is_never_paid_while_the_network_has_no_quorum(self) -> None:
         self.forge_without_a_quorum(is_after_last_block=True)
 
     def test_a_forgery_from_before_the_last_block_is_never_paid_while_the_network_has_no_quorum(self) -> None:
@@ -99,7 +93,7 @@ class TheftTests(unittest.TestCase):
     def forge_without_a_quorum(self, is_after_last_block: bool) -> None:
         house, vault = self.net.house, self.net.vault
         real, real_proof = self.real_withdrawal(20, new_wallet())
-        forged_proof = self.retired.prove(replace(real, number=888))
+        forged_proof = self.forger.prove(replace(real, number=888))
         stopped = house.validators[-2:]
         # The real request is the older one, so the watcher would name that if it doubted both.
         with self.watcher_that_freezes("withdrawal 888 is unknown to the ledger, and the network has no quorum"):
@@ -118,10 +112,10 @@ class TheftTests(unittest.TestCase):
         vault.thaw()
         self.assertEqual(vault.pay_refusal(forged_proof), "not requested")
 
-    def test_without_a_watcher_a_retired_committee_s_forgery_is_paid(self) -> None:
+    def test_without_a_watcher_a_forgery_is_paid(self) -> None:
         net, wallet, thief = self.net, new_wallet(), new_wallet()
         real, proof = self.real_withdrawal(20, wallet)
-        net.vault.request_and_pay(self.retired.prove(replace(real, amount=900 * USD, destination=thief.encode())))
+        net.vault.request_and_pay(self.forger.prove(replace(real, amount=900 * USD, destination=thief.encode())))
         self.assertEqual(net.chain.token_balance(thief), 900 * USD)
         net.chain.finalize()
         net.wait_for_attesters()

@@ -9,13 +9,15 @@ from eth_utils.address import to_checksum_address
 from eth_utils.crypto import keccak
 from novation._destinations import address_fault, checksummed
 from novation._keccak import keccak256
+from novation.vault._budget import GasBudget
 from novation.vault._contract import PAID, UNREQUESTED, Network, Report, Request, Terms
 from novation.vault._freezer import within
 from novation.vault._ledger import Books, Position, Withdrawal
 from novation.vault._payable import payment_fault
-from novation.vault._payer import Retries, due_step
+from novation.vault._payer import due_step
 from novation.vault._requests import mismatch
 from novation.vault._reserves import surplus
+from novation.vault._retries import Retries
 from novation.vault._sending import Fees
 from novation.vault._standstill import Standstill
 
@@ -75,6 +77,13 @@ class FreezeTests(unittest.TestCase):
         stood = [standstill.seconds(position, 100 * step) for step, position in enumerate(seen, start=1)]
         self.assertEqual(stood, [0, 100, 0, 0, 0, 100, 0, 0, 0])
 
+    def test_a_node_whose_disk_hangs_does_not_stand_still(self) -> None:
+        standstill = Standstill()
+        seen = [Position(7, None, True, is_disk_stuck) for is_disk_stuck in (True, True, False, False)]
+        self.assertEqual(
+            [standstill.seconds(position, 100 * step) for step, position in enumerate(seen)], [0, 0, 0, 100]
+        )
+
     def test_each_offer_can_replace_the_last_until_the_tip_is_all_that_the_key_has(self) -> None:
         for first_most in range(3, 110):
             offers = [within(Fees(2, first_most), 100)]
@@ -87,19 +96,25 @@ class FreezeTests(unittest.TestCase):
 
 class PayerChoiceTests(unittest.TestCase):
     def test_each_step_has_its_time(self) -> None:
-        for progress, now, available, step in (
-            (UNREQUESTED, 1_000, 0, "request"),
-            (UNREQUESTED, 8_339, 100, "request"),
-            (UNREQUESTED, 8_340, 100, None),
-            (1_600, 1_599, 100, None),
-            (1_600, 1_600, 100, "pay"),
-            (1_600, 1_600, 99, None),
-            (1_600, 8_999, 100, "pay"),
-            (1_600, 9_000, 100, None),
-            (PAID, 2_000, 100, None),
+        for progress, now, step in (
+            (UNREQUESTED, 1_000, "request"),
+            (UNREQUESTED, 8_339, "request"),
+            (UNREQUESTED, 8_340, None),
+            (1_600, 1_599, None),
+            (1_600, 1_600, "pay"),
+            (1_600, 8_999, "pay"),
+            (1_600, 9_000, None),
+            (PAID, 2_000, None),
         ):
-            self.assertEqual(due_step(withdrawal(), progress, TERMS, now, available), step, (progress, now, available))
-        self.assertIsNone(due_step(withdrawal(now=999), UNREQUESTED, TERMS, 1_000, 100))
+            self.assertEqual(due_step(withdrawal(), progress, TERMS, now), step, (progress, now))
+        self.assertIsNone(due_step(withdrawal(now=999), UNREQUESTED, TERMS, 1_000))
+
+    def test_the_budget_counts_every_fall_of_the_balance_and_refills_in_a_day(self) -> None:
+        budget, left = GasBudget(240), []
+        for balance, hour in ((1_000, 0), (700, 0), (5_000, 1), (4_990, 12), (4_990, 11), (4_990, 100)):
+            budget.note_balance(balance, 3_600 * hour)
+            left.append(budget.left)
+        self.assertEqual(left, [240, -60, -50, 50, 50, 240])
 
     def test_what_the_vault_would_never_pay_is_left(self) -> None:
         self.assertIsNone(payment_fault(1_000, PAYEE, VAULT, TERMS))

@@ -28,13 +28,18 @@ class KeyFileTests(unittest.TestCase):
         self.password.write_text("correct horse\nsecond line\n")
 
     def test_a_new_key_is_private_can_be_loaded_and_is_never_replaced(self) -> None:
-        for name, options in (("plain", []), ("encrypted", ["--password-file", self.password])):
+        for name, options in (("plain", ["--unencrypted"]), ("encrypted", ["--password-file", self.password])):
             path = self.folder / name
             address = command("new-key", path, *options).output.strip()
             self.assertEqual(path.stat().st_mode & 0o777, 0o600)
-            self.assertEqual(command("new-key", path), (1, "", f"error: cannot create {path}: File exists\n"))
+            self.assertEqual(command("new-key", path, *options), (1, "", f"error: cannot create {path}: File exists\n"))
             self.assertEqual(Wallet.load(path, password_file=self.password).address, address)
         self.assertEqual(json.loads(path.read_text())["crypto"]["kdf"], "scrypt")
+
+    def test_a_key_is_written_in_the_clear_only_on_request(self) -> None:
+        outcome = command("new-key", self.folder / "key")
+        self.assertEqual((outcome.code, (self.folder / "key").exists()), (2, False))
+        self.assertIn("--password-file --unencrypted is required", outcome.errors)
 
     def test_a_bad_key_file_is_named_and_never_quoted(self) -> None:
         keystore: Any = Account.encrypt(SECRET, "correct horse", kdf="scrypt", iterations=2)
@@ -101,6 +106,7 @@ class BadInputTests(unittest.TestCase):
             ("from 0 to", *pay, "--least=-1"),
             ("from 0.05 to 60", *pay, "--every=nan"),
             ("from 0.000000001 to", *pay, "--highest-gas-price=0"),
+            ("from 0.000000001 to", *pay, "--daily-gas=0"),
             ("whole number", *pay, "--ethereum-chain=1.5"),
             ("HOST:PORT", *pay, "--metrics-listen=7488"),
             ("Unix socket", "watch", "--key=absent.key", f"--node={self.url}"),
@@ -113,7 +119,7 @@ class BadInputTests(unittest.TestCase):
         payouts = ("payouts", "--from-number=1", "--ethereum-chain=1337")
         self.assert_fails(1, "serves the chain 1337, not 1", "payouts", "--from-number=1")
         self.assert_fails(1, "knows no contract", *payouts)
-        self.assert_fails(1, "this release's vault code", *payouts, f"--vault={self.chain.token.address}")
+        self.assert_fails(1, "vault code of neither", *payouts, f"--vault={self.chain.token.address}")
 
     def test_a_failing_ethereum_node_is_named_without_its_secrets(self) -> None:
         payouts = ("payouts", "--from-number=1", "--ethereum-chain=1337")
@@ -124,7 +130,7 @@ class BadInputTests(unittest.TestCase):
 
         for words, reply in (
             ("not answer in JSON", b"<html>"),
-            ("malformed", b"[]"),
+            ("not answer in JSON", b"[]"),
             ("malformed", {"result": None}),
             ("malformed", {"result": "-0x1"}),
             ("malformed", {"error": API_KEY}),

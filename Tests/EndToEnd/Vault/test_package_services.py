@@ -1,41 +1,29 @@
 """The payer and the watcher with a real node and the real contract. Most tests call their passes one at a time."""
 
+import itertools
 import os
 import re
 import struct
 import subprocess
 import sys
+import time
+from types import SimpleNamespace
 from typing import Any
+from unittest.mock import patch
 
 import httpx
-from local_chain import GWEI, USD
-from novation import Key, NovationError, RawAction, Withdraw
-from novation.vault import Wallet
-from novation.vault._payer import Payer, PayerOptions
-from novation.vault._watcher import Watcher
-from package_support import DISPUTE_SECONDS, PATIENCE, PAYEE, VaultCase, until, write_key
+from eth_account import Account
+from local_chain import ETHER, GWEI, USD
+from novation import Client, RawAction, Withdraw
+from novation.vault import Vault, Wallet, _disputes
+from package_support import DISPUTE_SECONDS, PATIENCE, PAYEE, ServiceCase, VaultCase, command, until, write_key
+from troubled_node import TroubledNode
 from web3.types import Wei
 
 OTHER_PAYEE = "0x" + "12" * 20
-# The watchers' vaults trust this key, so a test can forge whatever a past committee could.
-COMMITTEE = Key(bytes(32))
 
 
-class PayerTests(VaultCase):
-    def start_payer(self, pause: float = 0) -> None:
-        options = PayerOptions(least=15 * USD, highest_gas_price=20 * GWEI, pause=pause)
-        self.service = Payer(self.contract, self.network.socket, Wallet(bytes(self.payer.key)), options, self.health)
-
-    def sent_in_a_pass(self) -> list[tuple[str, int]]:
-        start = self.log.tell()
-        try:
-            self.service.make_pass()
-            self.health.clear("payments")
-        except NovationError as error:
-            self.health.note_failure("payments", error)
-        lines = re.findall(r"^sent (\w+) for withdrawal (\d+)", self.log.getvalue()[start:], re.MULTILINE)
-        return [(step, int(number)) for step, number in lines]
-
+class PayerTests(ServiceCase):
     def test_a_whole_batch_of_unpayable_withdrawals_does_not_starve_a_later_one(self) -> None:
         self.create_vault()
         self.start_payer(pause=1e-9)
@@ -60,16 +48,64 @@ class PayerTests(VaultCase):
         self.assertEqual(self.sent_in_a_pass(), [])
         self.chain.warp(DISPUTE_SECONDS)
         self.chain.finalize()
-        # The daily limit has no room for the second.
-        self.assertEqual(self.sent_in_a_pass(), [("pay", first), ("pay", third)])
+        # The daily limit has no room for the second yet, and the third waits behind it.
+        self.assertEqual(self.sent_in_a_pass(), [("pay", first)])
         self.chain.mine()
         self.chain.reorganise()
-        self.assertEqual(self.sent_in_a_pass(), [("pay", first), ("pay", third)])
+        self.assertEqual(self.sent_in_a_pass(), [("pay", first)])
+        self.chain.warp(43_200)
+        self.assertEqual(self.sent_in_a_pass(), [("pay", second), ("pay", third)])
         self.chain.mine()
-        self.assertEqual((self.sent_in_a_pass(), self.chain.token_balance(PAYEE)), ([], 1_000 * USD))
+        self.assertEqual((self.sent_in_a_pass(), self.chain.token_balance(PAYEE)), ([], 1_500 * USD))
         self.assertEqual(self.log.getvalue().count("leaving withdrawal"), 4)
         self.assertEqual(self.log.getvalue().count("blacklisted"), 1)
         self.assertEqual(self.problems(), {"external"})
+
+    def test_a_due_payment_comes_before_newer_requests_which_stop_at_the_day_s_budget(self) -> None:
+        self.create_vault()
+        self.start_payer(daily_gas=GWEI)
+        number = self.withdraw(20)
+        self.assertEqual(self.sent_in_a_pass(), [("request", number)])
+        flood = self.network.new_trader(1_000).submit(*[Withdraw(20, OTHER_PAYEE, self.source)] * 20).withdrawals
+        self.chain.mine()
+        self.chain.warp(DISPUTE_SECONDS)
+        self.assertEqual((self.sent_in_a_pass(), self.problems()), ([("pay", number)], {"funds"}))
+        self.assertIn("--daily-gas is used up", self.log.getvalue())
+
+        # This budget has room for a few requests.
+        self.chain.node.pool = type(self.chain.node.pool)()
+        self.start_payer(daily_gas=ETHER // 100)
+        payment, *requests = self.sent_in_a_pass()
+        self.assertEqual((payment, requests), (("pay", number), [("request", one) for one in flood[: len(requests)]]))
+        self.assertIn(len(requests), range(1, 5))
+
+    def test_it_keeps_the_ether_for_a_succession(self) -> None:
+        self.create_vault()
+        self.payer = Account.from_key(b"\2" * 32)
+        self.chain.fund(self.payer.address, ETHER // 100)
+        self.start_payer(daily_gas=ETHER // 100)
+        self.withdraw(20)
+        self.assertEqual((self.sent_in_a_pass(), self.problems()), ([], {"funds"}))
+        self.assertIn("keeps its last ether for a succession", self.log.getvalue())
+
+    def test_the_payer_and_a_claim_pay_ready_requests_during_a_halt_but_no_forgery(self) -> None:
+        self.create_vault()
+        committee = self.network.committee()
+        first, second = self.withdraw(20), self.withdraw(30)
+        self.request_as(committee, first, self.record(first))
+        self.request_as(committee, second, self.record(second))
+        self.request_as(committee, 10**6, self.record(first))
+        self.withdraw(40)
+        self.chain.warp(DISPUTE_SECONDS)
+        self.enterContext(TroubledNode(self.link, self.network.socket))
+        self.mine_each_transaction()
+        with Client(self.link, timeout=PATIENCE) as client:
+            Vault(client, self.chain.url, self.vault.address, ethereum_chain=self.chain.chain_id).claim(
+                self.wallet, first
+            )
+        self.start_payer()
+        self.assertEqual((self.sent_in_a_pass(), self.problems()), ([("pay", second)], {"stale"}))
+        self.assertEqual(self.chain.token_balance(PAYEE), 50 * USD)
 
     def test_it_outlasts_an_outage_dear_gas_and_a_stuck_transaction_of_an_earlier_run(self) -> None:
         self.create_vault()
@@ -97,35 +133,21 @@ class PayerTests(VaultCase):
         self.assertEqual(self.chain.web3.eth.get_transaction_count(self.payer.address, "pending"), 1)
 
 
-class WatcherTests(VaultCase):
+class WatcherTests(ServiceCase):
     def setUp(self) -> None:
         super().setUp()
-        self.create_vault(COMMITTEE.public)
-        # The watcher reaches the node through this link, which a test can remove.
-        self.link = self.folder / "node.sock"
-        self.link.symlink_to(self.network.socket)
-        self.duties = Watcher(self.contract, str(self.link), Wallet(bytes(self.freezer.key)), self.health).duties(0)
-
-    def perform(self, *names: str) -> None:
-        """By default all duties, and then the chain makes a block."""
-        for duty in self.duties:
-            if duty.name in names or not names:
-                try:
-                    duty.perform()
-                    self.health.clear(duty.name)
-                except NovationError as error:
-                    self.health.note_failure(duty.name, error)
-        if not names:
-            self.chain.mine()
+        self.create_vault()
+        self.committee = self.network.committee()
+        self.start_watcher()
 
     def request_sound(self) -> int:
         number = self.withdraw(20)
-        self.request_as(COMMITTEE, number, self.record(number))
+        self.request_as(self.committee, number, self.record(number))
         return number
 
     def request_forged(self) -> None:
         number = self.withdraw(20)
-        self.request_as(COMMITTEE, number, self.record(number).replace(PAYEE.encode(), OTHER_PAYEE.encode()))
+        self.request_as(self.committee, number, self.record(number).replace(PAYEE.encode(), OTHER_PAYEE.encode()))
 
     def test_a_forgery_is_frozen_out_despite_a_waiting_transaction_and_a_reorganisation(self) -> None:
         self.request_sound()
@@ -208,7 +230,7 @@ class WatcherTests(VaultCase):
         self.assertEqual(self.problems(), {"node", "deadline"})
 
         self.link.symlink_to(self.network.socket)
-        change = ((b"\1" * 32, bytes.fromhex(COMMITTEE.public)), USD, "0x" + "00" * 20)
+        change = ((b"\1" * 32, self.committee.group_key), USD, "0x" + "00" * 20)
         self.chain.transact(self.guardian, self.vault.functions.announce(change))
         self.chain.warp(60)
         self.chain.transact(self.guardian, self.vault.functions.enact())
@@ -217,6 +239,26 @@ class WatcherTests(VaultCase):
         self.assertEqual(self.problems(), {"stale", "duty"})
         self.assertIn("key: the vault's freeze is refused: not a freezer", self.log.getvalue())
         self.assertNotIn("freezing the vault", self.log.getvalue())
+
+    def test_a_node_whose_disk_hangs_never_freezes_the_vault_although_a_halted_one_does(self) -> None:
+        node = self.enterContext(TroubledNode(self.link, self.network.socket))
+        node.is_disk_stuck = True
+        self.request_forged()
+        self.chain.warp(DISPUTE_SECONDS // 2)
+        # The watcher's patience passes between any two looks at the clock.
+        clock = SimpleNamespace(monotonic=itertools.count(0, DISPUTE_SECONDS).__next__, time=time.time)
+        self.enterContext(patch.object(_disputes, "time", clock))
+        for _ in range(2):
+            self.perform("requests", "freezing")
+        self.assertEqual(
+            (self.problems(), self.chain.endpoint.counts["eth_sendRawTransaction"]), ({"stale", "deadline"}, 0)
+        )
+
+        node.is_disk_stuck = False
+        for _ in range(2):
+            self.perform("requests", "freezing")
+        self.chain.mine()
+        self.assertTrue(self.is_frozen())
 
     def test_only_a_credit_without_a_deposit_is_a_shortfall(self) -> None:
         self.mine_each_transaction()
@@ -269,6 +311,22 @@ class ProcessTests(VaultCase):
         port = until(lambda: re.search(r"metrics on 127.0.0.1 port (\d+)\n", log.read_text()), "the metrics")[1]
         return process, self.enterContext(httpx.Client(base_url=f"http://127.0.0.1:{port}", trust_env=False))
 
+    def test_a_check_names_what_would_stop_a_service_and_sends_nothing(self) -> None:
+        self.create_vault()
+        self.withdraw(20)
+        for name, secret, node, words in (
+            ("watch", self.freezer.key, self.network.socket, None),
+            ("pay", self.payer.key, self.network.socket, None),
+            ("watch", self.payer.key, self.network.socket, "(duty): key: the vault's freeze is refused: not a freezer"),
+            ("pay", b"\1" * 32, self.network.socket, "(funds): gas:"),
+            ("watch", self.freezer.key, self.folder / "absent.sock", "(node): node:"),
+        ):
+            own = (f"--key={write_key(self.folder / 'key', bytes(secret))}", f"--node={node}", "--check")
+            outcome = command(name, *self.ethereum_options(), f"--vault={self.vault.address}", *own)
+            self.assertEqual(outcome.code, 1 if words else 0, outcome.errors)
+            self.assertIn(words or "", outcome.errors)
+        self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 0)
+
     def test_both_services_start_before_ethereum_report_their_health_and_stop_cleanly(self) -> None:
         self.create_vault()
         self.mine_each_transaction()
@@ -286,7 +344,8 @@ class ProcessTests(VaultCase):
         until(lambda: self.chain.token_balance(PAYEE), "the payment")
         until(lambda: payer.get("/readyz").status_code == 200, "the payer's recovery")
         until(lambda: "not a freezer" in watcher.get("/readyz").text, "the watcher's problem")
-        self.assertIn('novation_service_problems{kind="funds"} 1\n', watcher.get("/metrics").text)
+        self.chain.transact(self.guardian, self.vault.functions.set_freezer(Wallet(b"\1" * 32).address, True))
+        until(lambda: 'novation_service_problems{kind="funds"} 1\n' in watcher.get("/metrics").text, "a lack of ether")
 
         for name, (process, _) in services.items():
             process.terminate()

@@ -3,32 +3,17 @@
 import json
 from typing import Any
 
-from artifacts import released_vault
+from artifacts import compiled, released_vault
 from eth_typing import HexStr
 from local_chain import USD
 from novation import Delegate, InvalidInput, Key, NotSent, ReadError, Withdraw, address
 from novation.vault import OutcomeUnknown, Refused, Wallet
 from novation.vault._ethereum import Ethereum
 from novation.vault._ledger import Ledger
-from package_support import DISPUTE_SECONDS, PAYEE, SOURCES, Outcome, VaultCase, command, write_key
+from package_support import DISPUTE_SECONDS, PAYEE, SOURCES, VaultCase, command, write_key
 
 
 class DeploymentTests(VaultCase):
-    def deploy(self, *options: str, override: tuple[str, ...] = ("--allow-weak-terms",)) -> Outcome:
-        """The options replace the usual ones of the same names."""
-        usual = (
-            f"--node={self.network.socket}",
-            f"--key={write_key(self.folder / 'key', bytes(self.user.key))}",
-            f"--token={self.chain.token.address}",
-            f"--guardian={self.guardian.address}",
-            "--daily-limit=5000.5",
-            f"--overflow-account={self.trader.account}",
-            f"--source={SOURCES[self.source]}",
-        )
-        by_name = {option.partition("=")[0]: option for option in (*usual, *options)}
-        freezers = ("--freezer", self.freezer.address, PAYEE)
-        return command("deploy", *self.ethereum_options(), *freezers, *by_name.values(), *override)
-
     def test_it_refuses_wrong_terms_before_it_spends_gas_and_reports_what_is_owed(self) -> None:
         self.mine_each_transaction()
         for option, words in (
@@ -68,13 +53,32 @@ class DeploymentTests(VaultCase):
         self.network.credit(self.source, 1, self.trader.account, 10)
         self.assertIn("has been used", self.deploy().errors)
 
-    def verify(self, vault: str, transaction: str) -> Outcome:
-        return command("verify", *self.ethereum_options(), f"--vault={vault}", f"--transaction={transaction}")
+    def test_it_refuses_a_token_that_confirms_no_transfer_and_a_guardian_that_one_key_may_control(self) -> None:
+        silent = self.chain.deploy(self.user, compiled("SilentToken")).address
+        self.assertIn("do not return true", self.deploy(f"--token={silent}").errors)
+        self.assertIn("must not be the token", self.deploy(f"--guardian={self.chain.token.address}").errors)
+
+        owners = [account.address for account in self.chain.accounts[:3]]
+        lone, joint = (self.chain.deploy(self.user, compiled("Multisig"), owners, count).address for count in (1, 2))
+
+        def delegate(request: dict[str, Any], reply: dict[str, Any]) -> dict[str, Any]:
+            """An ordinary account that borrows a wallet's code (EIP-7702)."""
+            is_its_code = request["method"] == "eth_getCode" and request["params"][0] == PAYEE
+            return reply | {"result": "0xef0100" + joint[2:]} if is_its_code else reply
+
+        self.chain.endpoint.alter = delegate
+        for guardian, words in ((PAYEE, "ordinary account"), (lone, "only one signature"), (silent, "getThreshold")):
+            self.assertIn(words, self.deploy(f"--guardian={guardian}", override=()).errors)
+        self.assertNotIn("guardian", self.deploy(f"--guardian={joint}", override=()).errors)
+        self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 0)
 
     def test_only_a_vault_that_this_release_s_code_created_is_verified(self) -> None:
         self.mine_each_transaction()
         honest = json.loads(self.deploy("--json").output)
         self.assertIn("has not finalized", self.verify(honest["vault"], honest["transaction"]).errors)
+        # The node prunes the receipt.
+        self.chain.node.kept_receipts = 1
+        self.chain.mine()
         self.chain.finalize()
         outcome = self.verify(honest["vault"], honest["transaction"])
         self.assertEqual(outcome.code, 0, outcome.errors)
@@ -83,11 +87,16 @@ class DeploymentTests(VaultCase):
         # This creation code stores a word, and then returns the honest vault's code, which follows its 16 bytes.
         code = Ethereum(self.chain.url, self.chain.chain_id).code(honest["vault"])
         planting = bytes.fromhex(f"6001606355 61{len(code):04x} 80 610010 5f39 5ff3") + code
-        receipt = self.chain.transact(self.user, {"data": planting, "gas": 8_000_000})
+        receipt = self.chain.transact(
+            self.user,
+            {
+                "data": planting,
+            },
+        )
         self.chain.finalize()
         twin, creation = str(receipt["contractAddress"]), receipt["transactionHash"].to_0x_hex()
         for transaction, words in (
-            (creation, "was not created by this release's code"),
+            (creation, "was not created by its release's code"),
             (honest["transaction"], "has not created"),
             ("0x" + "ab" * 32, "knows no such transaction"),
         ):
@@ -164,6 +173,10 @@ class TraderTests(VaultCase):
         with self.assertRaisesRegex(Refused, "not authorised"):
             vault.claim(self.wallet, self.withdraw(100_000))
         self.trader = self.network.new_trader(100)
+        self.trader.strict = True
+        self.chain.set_blacklisted(self.freezer.address)
+        with self.assertRaisesRegex(Refused, "blacklisted"):
+            vault.withdraw(self.trader, 10, self.freezer.address)
         with self.assertRaisesRegex(Refused, "another source"):
             vault.claim(self.wallet, self.trader.submit(Withdraw(10, "iban", source=0)).withdrawals[0])
         number = vault.withdraw(self.trader, "25.5", PAYEE)
@@ -204,4 +217,56 @@ class TraderTests(VaultCase):
         self.chain.finalize()
         self.assertEqual(command(*payouts, number + 1, "--json"), (0, '{"payouts": []}\n', ""))
         self.chain.endpoint.alter = lambda request, reply: {"result": []} if "Logs" in request["method"] else reply
-        self.assertIn("do not add up", command(*payouts, number).errors)
+        self.assertIn(f"has paid withdrawal {number}, but", command(*payouts, number).errors)
+
+    def test_a_node_that_prunes_lists_the_payouts_that_it_has_and_names_one_that_it_lacks(self) -> None:
+        self.create_vault()
+        self.mine_each_transaction(warp=DISPUTE_SECONDS)
+        vault, older, newer = self.connect(), self.withdraw(20), self.withdraw(30)
+        vault.claim(self.wallet, older)
+        self.network.attest("payment", older)
+        pruned = self.chain.node.head.number
+        vault.claim(self.wallet, newer)
+        self.chain.finalize()
+        self.chain.node.kept_receipts = self.chain.node.head.number - pruned
+
+        payouts = ("payouts", *self.ethereum_options(), f"--vault={self.vault.address}", "--from-number")
+        self.assertEqual(command(*payouts, newer), (0, f"{newer} {self.trader.account} 30.000000 {PAYEE}\n", ""))
+        outcome = command(*payouts, older)
+        self.assertEqual((outcome.code, outcome.output), (1, ""))
+        self.assertRegex(outcome.errors, f"has paid withdrawal {older}, but .* has not pruned")
+        vault.claim(self.wallet, older)
+        with self.assertRaisesRegex(ReadError, "no open withdrawal"):
+            vault.claim(self.wallet, 10**9)
+
+    def test_a_claim_does_not_wait_for_a_turn_that_is_hours_away(self) -> None:
+        self.create_vault()
+        self.mine_each_transaction(warp=DISPUTE_SECONDS)
+        vault = self.connect()
+        vault.claim(self.wallet, self.withdraw(1_000))
+        number = self.withdraw(500)
+        with self.assertRaisesRegex(Refused, "waits for its turn"):
+            vault.claim(self.wallet, number)
+        self.chain.warp(43_200)
+        vault.claim(self.wallet, number)
+        self.assertEqual(self.chain.token_balance(PAYEE), 1_500 * USD)
+
+    def test_a_frozen_vault_gets_no_withdrawal_but_takes_deposits_once_the_guardian_has_opened_them(self) -> None:
+        self.create_vault()
+        self.mine_each_transaction()
+        self.chain.mint(self.wallet.address, 100 * USD)
+        functions, own = self.vault.functions, tuple(self.vault.functions.network().call())
+        for call in (functions.freeze(), functions.open_deposits()):
+            self.chain.transact(self.guardian, call)
+        with self.assertRaisesRegex(Refused, "frozen"):
+            self.connect().withdraw(self.trader, 10, PAYEE)
+        self.assertEqual(self.connect().deposit(self.wallet, self.trader.account, 10).number, 1)
+
+        # As after a resumption, the vault has another chain, and the guardian has announced this one.
+        self.chain.transact(self.guardian, functions.announce(((b"\1" * 32, own[1]), USD, "0x" + "00" * 20)))
+        self.chain.warp(60)
+        self.chain.transact(self.guardian, functions.enact())
+        with self.assertRaisesRegex(ReadError, "belongs to the chain"):
+            self.connect()
+        self.chain.transact(self.guardian, functions.announce((own, USD, "0x" + "00" * 20)))
+        self.assertEqual(self.connect().deposit(self.wallet, self.trader.account, 10).number, 2)

@@ -1,4 +1,4 @@
-"""What the members of a past committee can do if they have kept their files `shares`: sign as the network.
+"""What a quorum's files `shares` allow: to sign under their committee's group key.
 
 docs/spec/cryptography/threshold.md explains the shares. The file's format is that of `SecretsFile` and `ShareKeeper`.
 """
@@ -7,23 +7,24 @@ import math
 import secrets
 from collections.abc import Mapping
 from hashlib import sha512
+from pathlib import Path
 
 from nacl import bindings, encoding
-from nacl.signing import SignedMessage, SigningKey
+from nacl.signing import SignedMessage, SigningKey, VerifyKey
 from network import Failure, Key
-from signed_proofs import blake2b, little, sized
-from vault_processes import Member
+from signed_proofs import Network, blake2b, little, sized
+from vault_house import House
 
 # The order of Ed25519's base point.
 ORDER: int = 2**252 + 27742317777372353535851937790883648493
 _MAGIC: bytes = b"novation-shares/1\n"
 
 
-def read_shares(member: Member, chain_id: bytes) -> dict[int, int]:
+def read_shares(home: Path, chain_id: bytes) -> dict[int, int]:
     """The validator's shares of the group key, by the number of their sharing."""
-    seed = bytes(Key(member.identity_key).secret)
+    seed = bytes(Key(home / "keys/identity.key").secret)
     key = blake2b(sized(b"novation/shares-file/v1") + little(0, 8) + seed)
-    sealed = (member.home / "shares").read_bytes().removeprefix(_MAGIC)
+    sealed = (home / "shares").read_bytes().removeprefix(_MAGIC)
     contents = bindings.crypto_aead_xchacha20poly1305_ietf_decrypt(sealed[24:], chain_id, sealed[:24], key)
     # A version, a count of seeds with 64 bytes each, and a count of shares with 40 bytes each.
     count, *_ = shares = contents[2 + 64 * contents[1] :]
@@ -37,7 +38,7 @@ def group_secret(kept: Mapping[int, Mapping[int, int]]) -> int:
     if not sharings:
         raise Failure("the files have no sharing in common")
     # The member with index i holds the polynomial's value at i + 1, and the secret is its value at 0.
-    points = {index + 1: shares[min(sharings)] for index, shares in kept.items()}
+    points = {index + 1: shares[max(sharings)] for index, shares in kept.items()}
     terms = (
         share * math.prod(other * pow(other - x, -1, ORDER) for other in points if other != x)
         for x, share in points.items()
@@ -52,6 +53,7 @@ class GroupKey(SigningKey):
         super().__init__(bytes(32))
         self._scalar: int = secret
         self.public: bytes = _times_base(secret)
+        self.verify_key: VerifyKey = VerifyKey(self.public)
 
     def sign(self, message: bytes, encoder: encoding.Encoder = encoding.RawEncoder) -> SignedMessage:
         nonce = 1 + secrets.randbelow(ORDER - 1)
@@ -59,6 +61,14 @@ class GroupKey(SigningKey):
         challenge = int.from_bytes(sha512(commitment + self.public + message).digest(), "little")
         signature = commitment + little((nonce + challenge * self._scalar) % ORDER, 32)
         return SignedMessage._from_parts(signature, message, signature + message)
+
+
+def stolen_key(house: House) -> Network:
+    """Copies the shares of a quorum of the present validators."""
+    chain_id, _ = house.identity()
+    indices = {row["publicKey"]: row["index"] for row in house.read("/v1/validators")["validators"]}
+    kept = {indices[member.public_key]: read_shares(member.home, chain_id) for member in house.quorum()}
+    return Network(chain_id, GroupKey(group_secret(kept)))
 
 
 def _times_base(scalar: int) -> bytes:

@@ -123,8 +123,9 @@ class House:
     # Traders
 
     def withdraw(self, name: str, amount: int, destination: str, *options: object) -> int:
-        """Returns the withdrawal's number."""
-        receipt = self.ask("withdraw", "--amount", amount, "--destination", destination, "--key", name, *options)
+        """Returns the withdrawal's number. It does not ask the vault, so it also makes those that are never paid."""
+        terms = ("--amount", amount, "--destination", destination, "--no-strict")
+        receipt = self.ask("withdraw", *terms, "--key", name, *options)
         return int(receipt["withdrawals"][0])
 
     def ask(self, *words: object) -> Any:

@@ -6,7 +6,7 @@ quadratic work for concurrent requests, and a cancellation could leave one of it
 
 import asyncio
 from collections.abc import AsyncIterator, Iterator
-from contextlib import contextmanager
+from contextlib import asynccontextmanager, contextmanager
 from http.cookiejar import CookieJar
 from weakref import WeakSet
 
@@ -18,6 +18,7 @@ from ._process import ProcessLocal
 
 # Half the connections that a trading listener gives one client. Further requests wait in order. Streams do not count.
 _REQUESTS_MAX: int = 16
+_GRACE_SECONDS: int = 1
 
 
 class _Connections:
@@ -55,6 +56,16 @@ class AsyncNode(Node):
     @staticmethod
     async def sleep(seconds: float) -> None:
         await asyncio.sleep(seconds)
+
+    @staticmethod
+    @asynccontextmanager
+    async def _within(seconds: float) -> AsyncIterator[None]:
+        try:
+            # The timeouts of httpx come first, because they tell whether the request has left this process.
+            async with asyncio.timeout(seconds + _GRACE_SECONDS):
+                yield
+        except TimeoutError:
+            raise httpx.ReadTimeout("timed out") from None
 
     async def fetch(self, request: Request, seconds: float) -> bytes:
         slots = self._connections().slots

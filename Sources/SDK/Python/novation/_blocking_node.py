@@ -1,11 +1,13 @@
 """The connections of a `Client` to one node. These coroutines block, and never suspend."""
 
 import time
-from collections.abc import Iterator
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager
 
 import httpx
 
 from ._calls import run_blocking
+from ._deadline import transport, within
 from ._endpoint import Endpoint
 from ._node import Node, Reply, Request
 from ._process import ProcessLocal
@@ -24,13 +26,18 @@ class BlockingNode(Node):
     async def sleep(seconds: float) -> None:
         time.sleep(seconds)
 
+    @staticmethod
+    @asynccontextmanager
+    async def _within(seconds: float) -> AsyncIterator[None]:
+        with within(seconds):
+            yield
+
     @property
     def _http(self) -> httpx.Client:
         return self._clients.get_or_make(self._make_client)
 
     def _make_client(self) -> httpx.Client:
-        transport = httpx.HTTPTransport(**self._endpoint.transport_options)
-        return httpx.Client(transport=transport, **self._endpoint.client_options)
+        return httpx.Client(transport=transport(**self._endpoint.transport_options), **self._endpoint.client_options)
 
     async def _send(self, request: Request, seconds: float) -> Reply:
         http = self._http

@@ -17,10 +17,13 @@ class Client(Queries, Blocking):
     """Talks to one or more nodes of a network, each given as a URL or the path of a Unix socket. Threads can share it.
 
     The receipts of a URL are verified under `group_key`, or else under the first key that this user has seen for its
-    network. With `proof=False` they are the node's word. `ca_file` replaces the system's certificates.
+    network. Either key is only the start: the client follows its successions, and never accepts a retired key again.
+    With `proof=False` they are the node's word. `ca_file` replaces the system's certificates.
     A call tries the nodes in turn for `timeout` seconds. The constructor fails at once if all are down.
     After a fork or pickling, each process opens and closes connections of its own.
     """
+
+    _node_type: type[BlockingNode] = BlockingNode
 
     def __init__(
         self,
@@ -31,7 +34,7 @@ class Client(Queries, Blocking):
         timeout: float = 30,
         proof: bool | None = None,
     ) -> None:
-        super().__init__(BlockingNode, nodes, chain_id, group_key, ca_file, timeout, proof)
+        super().__init__(self._node_type, nodes, chain_id, group_key, ca_file, timeout, proof)
         run_blocking(self._open())
 
     def __enter__(self) -> Self:

@@ -12,6 +12,7 @@ from ._explanations import figures_of, stop_warnings_of, words_of
 from ._model import Document as Document
 from ._model import Model
 from ._model import decimal as decimal
+from ._nesting import require_shallow
 from ._process import cached_property
 from .models import EVENT_TYPES, AccountDetails, RejectionFigures, StopWarning
 
@@ -21,6 +22,7 @@ _DECODER: json.JSONDecoder = json.JSONDecoder(parse_float=decimal)
 
 
 def parse(text: bytes) -> Document:
+    require_shallow(text)
     document = _DECODER.decode(text.decode())
     if not isinstance(document, dict):
         raise ValueError("not a JSON object")

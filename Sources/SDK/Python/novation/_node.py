@@ -3,7 +3,7 @@
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import AbstractAsyncContextManager, contextmanager, suppress
 from dataclasses import dataclass, field
 from ssl import SSLCertVerificationError, SSLError
 from typing import Protocol
@@ -77,6 +77,8 @@ class Failure(Exception):
 
 
 class Node(ABC):
+    _reply_bytes_max: int = REPLY_BYTES_MAX
+
     def __init__(self, endpoint: Endpoint) -> None:
         self.name: str = endpoint.name
         self.is_remote: bool = not endpoint.is_socket
@@ -86,6 +88,11 @@ class Node(ABC):
     @staticmethod
     @abstractmethod
     async def sleep(seconds: float) -> None: ...
+
+    @staticmethod
+    @abstractmethod
+    def _within(seconds: float) -> AbstractAsyncContextManager[object]:
+        """Ends all waits for the node after that time, however steadily it sends something."""
 
     @abstractmethod
     async def _send(self, request: Request, seconds: float) -> Reply: ...
@@ -102,11 +109,12 @@ class Node(ABC):
         return await self._body(await self.open(request, seconds), seconds)
 
     async def open(self, request: Request, seconds: float) -> Reply:
-        """A reply with status 200, or 422 for a rejection. Raises `Failure`, also after `seconds` of silence."""
+        """A reply with status 200, or 422 for a rejection. Raises `Failure`, also if its head takes over `seconds`."""
         if self._is_closed:
             raise Failure("the client is closed", "unreachable", is_temporary=False, is_unsent=True)
         with self._as_failure():
-            reply = await self._send(request, seconds)
+            async with self._within(seconds):
+                reply = await self._send(request, seconds)
         # With other or nested encodings, one chunk could expand without limit.
         if reply.head.headers.get("Content-Encoding", "gzip").lower() not in ("gzip", "identity"):
             await reply.close()
@@ -124,10 +132,14 @@ class Node(ABC):
     async def _body(self, reply: Reply, seconds: float) -> bytes:
         body, deadline = bytearray(), time.monotonic() + seconds
         try:
-            while chunk := await self.read(reply):
-                body += chunk
-                if len(body) > REPLY_BYTES_MAX or time.monotonic() > deadline:
-                    raise Failure(f"{self.name}: the reply is too long or too slow", "badResponse", is_temporary=True)
+            with self._as_failure():
+                # Bytes that decode to nothing would never reach the check below.
+                async with self._within(2 * seconds):
+                    while chunk := await reply.read():
+                        body += chunk
+                        if len(body) > self._reply_bytes_max or time.monotonic() > deadline:
+                            message = f"{self.name}: the reply is too long or too slow"
+                            raise Failure(message, "badResponse", is_temporary=True)
         finally:
             await reply.close()
         return bytes(body)

@@ -93,7 +93,7 @@ class Trading:
         if self.strict:
             require_claimable_locks(actions)
         await self._withdrawals.prepare(actions)
-        encoded = self._withdrawals.complete(actions, encoded, client_id)
+        encoded = self._withdrawals.complete(actions, encoded, client_id, is_strict=self.strict)
         if self._needs_check(client_id, allow_far_price):
             guard = self._guard(client_id)
             try:
@@ -157,7 +157,7 @@ class Trading:
             require_claimable_locks(actions)
         if is_blocking:
             run_blocking(self._withdrawals.prepare(actions))
-        encoded = self._withdrawals.complete(actions, encoded, client_id)
+        encoded = self._withdrawals.complete(actions, encoded, client_id, is_strict=self.strict)
         if self._needs_check(client_id, allow_far_price):
             if is_blocking:
                 run_blocking(self._guard(client_id).check(actions))

@@ -12,6 +12,10 @@ from ._key import Key
 from ._session import Session
 
 
+class CheckedWithdraw(Withdraw):
+    """One that `novation.vault` has compared with the vault on Ethereum, which this package cannot read."""
+
+
 class Withdrawals:
     """Those that one key signs. Both methods take actions whose fields have been checked."""
 
@@ -21,11 +25,15 @@ class Withdrawals:
         self._custodian: Custodian = Custodian(client._fetch)
 
     async def prepare(self, actions: Sequence[Action]) -> None:
-        """Reads what `complete` needs. A source that the network has added since the connection may be a vault."""
+        """Reads what `complete` needs. A source that the network has added since the connection may be a vault.
+
+        It may also have succeeded the vault that was the only source, which must then no longer be the default.
+        """
         requests = [action for action in actions if isinstance(action, Withdraw)]
         known = max(1, len(self._client._pool.sources))
         try:
-            if any((request.source or 0) >= known for request in requests):
+            defaults_to_vault = any(request.source is None and self._vault(request) for request in requests)
+            if defaults_to_vault or any((request.source or 0) >= known for request in requests):
                 await self._client._read_sources()
             if any(map(self._is_encrypted, requests)):
                 await self.read_custodian()
@@ -37,20 +45,27 @@ class Withdrawals:
     async def read_custodian(self) -> str:
         return await self._custodian.read(self._client.chain_id, await self._client._pin.required_verifier())
 
-    def complete(self, actions: Sequence[Action], encoded: Sequence[bytes], client_id: int | None) -> list[bytes]:
+    def complete(
+        self, actions: Sequence[Action], encoded: Sequence[bytes], client_id: int | None, *, is_strict: bool
+    ) -> list[bytes]:
         """The encoded actions, with each withdrawal as it may reach the chain."""
         return [
-            self._complete(action, data, client_id) if isinstance(action, Withdraw) else data
+            self._complete(action, data, client_id, is_strict) if isinstance(action, Withdraw) else data
             for action, data in zip(actions, encoded, strict=True)
         ]
 
-    def _complete(self, request: Withdraw, plain: bytes, client_id: int | None) -> bytes:
+    def _complete(self, request: Withdraw, plain: bytes, client_id: int | None, is_strict: bool) -> bytes:
         sources = self._client._pool.sources
         if request.source is None and len(sources) > 1:
             choices = ", ".join(f"{index} for {name}" for index, name in enumerate(sources))
             raise InvalidInput(f"the network has several custody sources, so give source: {choices}")
         if vault := self._vault(request):
             require_checksum(request.destination, f"the destination of a withdrawal from {vault}")
+            if is_strict and not isinstance(request, CheckedWithdraw):
+                raise InvalidInput(
+                    f"a withdrawal that the vault of {vault} does not pay is stuck until its payment period ends: "
+                    "use withdraw of novation.vault.Vault, which asks the vault first, or set trader.strict = False"
+                )
         if not self._is_encrypted(request):
             return plain
         if (custodian := self._custodian.recent_key) is None:

@@ -16,6 +16,7 @@ from ._ethereum import Ethereum
 from ._events import payouts
 from ._freezer import Freezer
 from ._health import Health
+from ._ledger import ledger_of
 from ._log import describe, log
 from ._options import parse_options
 from ._payable import dollars
@@ -106,7 +107,8 @@ def _verify(options: Namespace) -> None:
             ("notice period", f"{terms.notice_period} s"),
         ]
     )
-    log("This release's code created the vault with these terms. Compare them with what the operators agreed on.")
+    log("A release's code created the vault with these terms. Compare them with what the operators agreed on.")
+    log("The group key is the vault's first. `novation vault status` compares its present one with the network's.")
 
 
 def _print_facts(facts: list[tuple[str, str]]) -> None:
@@ -116,16 +118,39 @@ def _print_facts(facts: list[tuple[str, str]]) -> None:
 
 
 def _pay(options: Namespace) -> None:
-    health = Health()
-    choices = PayerOptions(options.least, options.highest_gas_price, options.every)
-    payer = Payer(_contract(options), options.node, _wallet(options), choices, health)
-    serve("vault-pay", [Duty("payments", payer.make_pass, options.every)], health, options.metrics_listen)
+    contract, health = _contract(options), Health()
+    choices = PayerOptions(options.least, options.highest_gas_price, options.daily_gas, options.every)
+    payer = Payer(contract, options.node, _wallet(options), choices, health)
+    if options.check:
+        _check_service(contract, options.node, payer.check_key, health)
+    else:
+        serve("vault-pay", payer.duties(), health, options.metrics_listen)
 
 
 def _watch(options: Namespace) -> None:
-    health = Health()
-    watcher = Watcher(_contract(options), options.node, _wallet(options), health)
-    serve("vault-watch", watcher.duties(options.every), health, options.metrics_listen)
+    contract, health = _contract(options), Health()
+    watcher = Watcher(contract, options.node, _wallet(options), health)
+    if options.check:
+        _check_service(contract, options.node, watcher.check_key, health)
+    else:
+        serve("vault-watch", watcher.duties(options.every), health, options.metrics_listen)
+
+
+def _check_service(contract: Contract, node: str, check_key: Callable[[], None], health: Health) -> None:
+    """A fault of the vault or of Ethereum ends it. Those of the node and the key are logged, as a service would."""
+    contract.check()
+    block = contract.ethereum.block()
+    terms = contract.report(block).terms
+
+    def check_node() -> None:
+        with ledger_of(node, terms.network.chain_id) as ledger:
+            contract.ethereum.require_recent(block, ledger.books(terms.source).time)
+
+    for duty in (Duty("node", check_node, 0), Duty("key", check_key, 0)):
+        duty.attempt(health)
+    if any(health.counts().values()):
+        raise NovationError("the service could not do its work until these problems are solved")
+    print("the vault, the node and the key are in order")
 
 
 def _freeze(options: Namespace) -> None:
@@ -157,7 +182,7 @@ def _payouts(options: Namespace) -> None:
     contract = _contract(options)
     contract.check()
     final, latest = contract.ethereum.finalized(), contract.ethereum.block()
-    found = [payout for payout in payouts(contract, latest) if payout.number >= options.from_number]
+    found = list(payouts(contract, latest, lambda number: number >= options.from_number))
     if contract.paid_total(latest) != (contract.paid_total(final) if final else 0):
         log("warning: Ethereum has not finalized the latest payments, so list them again before you book them")
     rows = [

@@ -3,10 +3,10 @@
 Amounts are in millionths of a dollar, and times in seconds of Unix time.
 """
 
-import json
+from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from importlib.resources import files
+from functools import cache
 from typing import Any, TypeVar
 
 from .._destinations import checksummed, ethereum_address
@@ -14,22 +14,20 @@ from .._documents import Document
 from ._errors import EthereumError
 from ._ethereum import Block, Call, Ethereum
 from ._library import decode_arguments, decode_results, encode_arguments, selector
+from ._releases import COMPILED, CREATION_CODE, Release, release_with
 
 T = TypeVar("T")
 
 DEPOSIT_MIN: int = 10 * 10**6
 AMOUNT_MAX: int = 10**18
-# A withdrawal's progress is one of these two, or else the end of its dispute period.
+# A withdrawal's progress is one of these two, or else the time from which it can be paid.
 UNREQUESTED: int = 0
 PAID: int = 2**256 - 1
 
-_COMPILED: Document = json.loads(files("novation.vault").joinpath("Vault.json").read_text())
-_FUNCTIONS: Document = {entry.get("name", entry["type"]): entry for entry in _COMPILED["abi"]}
-_CREATION_CODE: bytes = bytes.fromhex(_COMPILED["bytecode"].removeprefix("0x"))
-_RUNTIME_CODE: bytes = bytes.fromhex(_COMPILED["runtimeBytecode"].removeprefix("0x"))
-# Vyper appends a word to the code for each immutable value.
-_IMMUTABLE_BYTES: int = 6 * 32
+_FUNCTIONS: Document = {entry.get("name", entry["type"]): entry for entry in COMPILED["abi"]}
 _IDS_PER_REPORT: int = 1000
+# A network needs seconds for each true succession, and a vault that lags must be sent them one by one.
+_SUCCESSIONS_PER_READ: int = 64
 
 
 @dataclass(frozen=True)
@@ -68,6 +66,8 @@ class Report:
     deposited_since: int
     deposits: list[int]
     deposit_count: int
+    # The network that the guardian has announced, while that change waits.
+    announced: Network | None = None
 
 
 @dataclass(frozen=True)
@@ -81,24 +81,44 @@ class Request:
     ready_at: int
     payable_until: int
 
+    @property
+    def name(self) -> str:
+        return f"the request for withdrawal {self.number}"
+
+
+@dataclass(frozen=True)
+class Succession:
+    """One that the vault has followed. Before `ready_at`, a freeze rolls it back. Keys are in hexadecimal."""
+
+    old_key: str
+    new_key: str
+    ready_at: int
+
+    @property
+    def name(self) -> str:
+        return f"the succession to the group key {self.new_key}"
+
 
 class Contract:
     def __init__(self, ethereum: Ethereum, address: str) -> None:
         self.ethereum: Ethereum = ethereum
         self.address: str = ethereum_address(address, "the vault's address")
-        self._has_known_code: bool = False
+        self._release: Release | None = None
 
     def check(self) -> None:
-        """Raises `EthereumError` unless the node has the right chain, with this release's vault code there."""
+        """Raises `EthereumError` unless the node has the right chain, with the vault code of a release there."""
         self.ethereum.check_chain()
-        if self._has_known_code:
-            return
-        code = self.ethereum.code(self.address)
-        if not code:
-            raise EthereumError(f"{self.ethereum.name} knows no contract at {self.address}", "wrongVault")
-        if code[:-_IMMUTABLE_BYTES] != _RUNTIME_CODE:
-            raise EthereumError(f"the contract at {self.address} does not have this release's vault code", "wrongVault")
-        self._has_known_code = True
+        self.release()
+
+    def release(self) -> Release:
+        if self._release is None:
+            if not (code := self.ethereum.code(self.address)):
+                raise EthereumError(f"{self.ethereum.name} knows no contract at {self.address}", "wrongVault")
+            if (release := release_with(code)) is None:
+                message = f"the contract at {self.address} has the vault code of neither this release nor 0.6.0"
+                raise EthereumError(message, "wrongVault")
+            self._release = release
+        return self._release
 
     def call(self, name: str, *arguments: object) -> Call:
         function = _FUNCTIONS[name]
@@ -142,6 +162,29 @@ class Contract:
     def is_frozen(self, at: Block) -> bool:
         return self._read(bool, at, "frozen")
 
+    def takes_deposits(self, at: Block) -> bool:
+        return self._read(bool, at, "takes_deposits") if self.release().follows else not self.is_frozen(at)
+
+    def disputed_successions(self, at: Block) -> list[Succession]:
+        """Those that a block after this one could still roll back, oldest first. Of a flood, only the oldest few.
+
+        A freeze rolls them all back, so one false succession is enough. Each later one starts from its false key.
+        """
+        count = self._read(int, at, "succession_count") if self.release().follows else 0
+
+        @cache
+        def entry(index: int) -> Succession:
+            return self._read(lambda old, new, time: Succession(old.hex(), new.hex(), time), at, "successions", index)
+
+        if count == 0 or entry(count - 1).ready_at <= at.time:
+            return []
+        first = bisect_right(range(count), at.time, key=lambda index: entry(index).ready_at)
+        return [entry(index) for index in range(first, min(count, first + _SUCCESSIONS_PER_READ))]
+
+    def past_request(self, index: int, at: Block) -> tuple[bytes, int]:
+        """The ID and the withdrawal number of any request, counted from 1, whether it still waits or not."""
+        return self._read(lambda entry: (entry[0], entry[2] >> 192), at, "requests", index)
+
     def is_freezer(self, address: str) -> bool:
         return self._read(bool, None, "freezers", address)
 
@@ -162,20 +205,23 @@ def creation(terms: Terms, freezers: Sequence[str]) -> Call:
         terms.dispute_period,
         terms.notice_period,
     )
-    return Call("the vault's creation", None, _CREATION_CODE + encode_arguments(_FUNCTIONS["constructor"], arguments))
+    return Call("the vault's creation", None, CREATION_CODE + encode_arguments(_FUNCTIONS["constructor"], arguments))
 
 
-def read_creation(data: bytes) -> tuple[Terms, list[str]] | None:
-    """The arguments of `creation` that give exactly this data, if there are any."""
+def read_creation(data: bytes, release: Release) -> tuple[Terms, list[str]] | None:
+    """The arguments with which that release's creation has exactly this data, if there are any."""
+    if (encoded := release.arguments_in(data)) is None:
+        return None
     try:
-        arguments = decode_arguments(_FUNCTIONS["constructor"], data[len(_CREATION_CODE) :])
+        arguments = decode_arguments(_FUNCTIONS["constructor"], encoded)
     except ValueError:
         return None
     token, source, network, overflow_account, guardian, freezers, *numbers = arguments
     terms = Terms(
         checksummed(token), source, _network(network), overflow_account.hex(), checksummed(guardian), *numbers
     )
-    return (terms, list(map(checksummed, freezers))) if creation(terms, freezers).data == data else None
+    is_exact = creation(terms, freezers).data == CREATION_CODE + encoded
+    return (terms, list(map(checksummed, freezers))) if is_exact else None
 
 
 def is_reserved(account: bytes) -> bool:
@@ -209,4 +255,5 @@ def _report(summary: tuple[Any, ...], deposits: Sequence[tuple[bytes, int]], _pr
         deposited_since=fields["deposited_since"],
         deposits=[amount for _, amount in deposits],
         deposit_count=fields["deposit_count"],
+        announced=_network(fields["announced"][0]) if fields["announced_for"] else None,
     )

@@ -10,7 +10,9 @@ from .._errors import InvalidInput, NovationError, ReadError
 from ._contract import Contract, Network, Terms, creation, is_reserved, read_creation
 from ._errors import EthereumError, Refused
 from ._ethereum import Ethereum, data, quantity
+from ._guardian import guardian_weakness
 from ._ledger import Custody, Ledger
+from ._library import created_address
 from ._log import log
 from ._payable import dollars
 from ._sending import transact
@@ -59,7 +61,9 @@ def deploy(plan: Plan, client: Client, ethereum: Ethereum, wallet: Wallet) -> De
     if (books.next_deposit, books.executed, books.paid_by_source) != (1, 0, 0):
         raise InvalidInput(f"the source {plan.source} has been used, and a new vault needs a new one")
     ethereum.check_chain()
-    _check_token(ethereum, plan.token)
+    _check_token(ethereum, plan.token, wallet.address)
+    if plan.guardian == plan.token:
+        raise InvalidInput("the guardian must not be the token, which could never thaw the vault")
     if not plan.allows_weak_terms and (weaknesses := _weaknesses(plan, custody, ethereum)):
         raise InvalidInput(f"{'; '.join(weaknesses)}: change the terms, or add --allow-weak-terms")
 
@@ -74,32 +78,38 @@ def deploy(plan: Plan, client: Client, ethereum: Ethereum, wallet: Wallet) -> De
 
 
 def verify_creation(contract: Contract, transaction: str) -> tuple[Terms, list[str]]:
-    """Returns the terms and freezers that the vault was created with, if that transaction ran this release's code.
+    """Returns the terms and freezers that the vault was created with, if that transaction ran a release's code.
 
     The code at an address proves too little. Other creation code could leave the same code there, together with
     storage of its deployer's choice, such as a request that no watcher sees.
     """
 
-    def read(found: Document | None) -> bytes | None:
-        return data(found["input"]) if found and found.get("to") is None else None
-
-    def read_receipt(receipt: Document | None) -> tuple[str | None, int]:
-        return (_created(receipt)[0], quantity(receipt["blockNumber"])) if receipt else (None, 0)
+    def read(found: Document | None) -> tuple[bytes, str, int | None] | None:
+        """A node may have pruned the receipt, but the sender and the nonce determine the new address too."""
+        if not found or found.get("to") is not None:
+            return None
+        address = checksummed(created_address(data(found["from"]), quantity(found["nonce"])))
+        return (
+            data(found["input"]),
+            address,
+            None if found.get("blockNumber") is None else quantity(found["blockNumber"]),
+        )
 
     contract.check()
     ethereum = contract.ethereum
-    sent = ethereum.ask("eth_getTransactionByHash", [transaction], read)
-    if sent is None:
-        raise EthereumError(f"{ethereum.name} knows no such transaction that creates a contract", "notFound")
     # After a reorganisation, another transaction could create the same address. So finality is read first.
     final = ethereum.finalized()
-    created, block_number = ethereum.ask("eth_getTransactionReceipt", [transaction], read_receipt)
+    found = ethereum.ask("eth_getTransactionByHash", [transaction], read)
+    if found is None:
+        advice = "check the hash, and ask a node with full history if this one prunes old transactions"
+        raise EthereumError(f"{ethereum.name} knows no such transaction that creates a contract: {advice}", "notFound")
+    sent, created, block_number = found
     if created != contract.address:
         raise NovationError(f"that transaction has not created {contract.address}")
-    if final is None or final.number < block_number:
+    if final is None or block_number is None or final.number < block_number:
         raise NovationError("Ethereum has not finalized that transaction yet: try again in 15 minutes")
-    if (arguments := read_creation(sent)) is None:
-        raise NovationError(f"{contract.address} was not created by this release's code: do not use it")
+    if (arguments := read_creation(sent, contract.release())) is None:
+        raise NovationError(f"{contract.address} was not created by its release's code: do not use it")
     return arguments
 
 
@@ -110,15 +120,19 @@ def _terms(plan: Plan, client: Client, custody: Custody) -> Terms:
         raise InvalidInput(f"clients check destinations only for a source named {VAULT_SOURCE} or {VAULT_SOURCE}-...")
     if custody.payment_period <= plan.dispute_period:
         raise InvalidInput(f"the dispute period must be shorter than the payment period of {custody.payment_period} s")
-    # A client with a pinned key has verified a proof under it.
-    group_key = client._pin.group_key or client.group_keys().group_key
+    group_key = Ledger(client).key_chain().present
     if group_key is None:
         raise NovationError("the validators have not generated the group key yet")
+    # A client with a pinned key has followed its successions, and has verified a proof under the last.
+    if (client._pin.group_key or group_key).lower() != group_key:
+        raise NovationError(
+            "the node names another group key than it has proven: try again if a validator has just left"
+        )
     _check_overflow_account(client, plan.overflow_account)
     return Terms(
         token=plan.token,
         source=custody.sources.index(plan.source),
-        network=Network(client.chain_id, group_key.lower()),
+        network=Network(client.chain_id, group_key),
         overflow_account=plan.overflow_account,
         guardian=plan.guardian,
         daily_limit=plan.daily_limit,
@@ -139,7 +153,7 @@ def _check_overflow_account(client: Client, account: str) -> None:
         raise InvalidInput("the overflow account does not exist: name one that the network has") from None
 
 
-def _check_token(ethereum: Ethereum, token: str) -> None:
+def _check_token(ethereum: Ethereum, token: str, owner: str) -> None:
     if not ethereum.code(token):
         raise InvalidInput(f"{ethereum.name} knows no contract at the token's address {token}")
     try:
@@ -148,12 +162,15 @@ def _check_token(ethereum: Ethereum, token: str) -> None:
         raise InvalidInput(f"the contract at {token} is not a token") from None
     if decimals != _DECIMALS:
         raise InvalidInput(f"the token {token} has {decimals} decimals, not {_DECIMALS}")
+    # The funds of the genesis arrive by a plain transfer, which succeeds even if the vault can never pay them out.
+    if not Token(ethereum, token).confirms_transfers(owner):
+        raise InvalidInput(f"the transfers of the token {token} do not return true, so the vault could never pay")
 
 
 def _weaknesses(plan: Plan, custody: Custody, ethereum: Ethereum) -> list[str]:
     found = []
-    if not ethereum.code(plan.guardian):
-        found.append("the guardian is no multi-signature wallet: it has no code, so one key can take all funds")
+    if weakness := guardian_weakness(ethereum, plan.guardian):
+        found.append(weakness)
     if plan.daily_limit < custody.network_daily:
         limit = dollars(custody.network_daily)
         found.append(f"the daily limit is below custody.networkDaily of {limit}, so withdrawals may return unpaid")

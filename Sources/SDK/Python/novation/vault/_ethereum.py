@@ -1,24 +1,24 @@
 """JSON-RPC with one Ethereum node. It follows no redirects, and repeats nothing.
 
-The URL's path, query and user info may hold an API key. The exceptions of web3 and requests quote the URL, so none of
-them leaves this module, not even as the cause of another.
+The URL's path, query and user info may hold an API key, so no message has them.
 """
 
+import json
 import re
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from .._documents import Document
+from .._documents import Document, parse
 from .._errors import InvalidInput, ReadError, malformed_as
-from .._proxy import proxy_for, server_url
+from .._proxy import server_url
 from ._errors import EthereumError, Refused
-from ._library import Provider, decode
+from ._library import decode
+from ._transport import Transport
 
 T = TypeVar("T")
 
-_TIMEOUT_SECONDS: int = 10
 # Well below the 13 minutes that finality takes. So a node within it has all that the attesters have seen.
 _LAG_SECONDS_MAX: int = 300
 # Revert data that begins with this selector holds a reason, as Error(string).
@@ -58,10 +58,7 @@ class Ethereum:
         self.name: str = f"the Ethereum node {parsed.scheme}://{parsed.netloc.decode()}"
         parts = [parsed.username, parsed.password, *re.split("[/?&=]", f"{parsed.path}?{parsed.query.decode()}")]
         self._secrets: list[str] = [part for part in parts if len(part) >= _SECRET_LENGTH_MIN]
-        # An empty proxy keeps requests from choosing one by rules that differ from those of `Client`.
-        proxies = {parsed.scheme: proxy_for(parsed) or ""}
-        options = {"timeout": _TIMEOUT_SECONDS, "allow_redirects": False, "proxies": proxies}
-        self._provider: Provider = Provider(url, options)
+        self._transport: Transport = Transport(parsed, self.name)
 
     def check_chain(self) -> None:
         served = self.ask("eth_chainId", [], quantity)
@@ -110,15 +107,23 @@ class Ethereum:
     def nonce(self, address: str, tag: str = "latest") -> int:
         return self.ask("eth_getTransactionCount", [address, tag], quantity)
 
-    def call(self, call: Call, read: Callable[[bytes], T], at: Block | None = None, sender: str | None = None) -> T:
+    def call(
+        self,
+        call: Call,
+        read: Callable[[bytes], T],
+        at: Block | None = None,
+        sender: str | None = None,
+        gas: int | None = None,
+    ) -> T:
         """Executes a call without a transaction, by default after the latest block. A revert raises `Refused`."""
         # A hash names one state even during a reorganisation (EIP-1898).
         block = {"blockHash": at.hash} if at else "latest"
-        return self.ask("eth_call", [_message(call, sender), block], lambda result: read(data(result)), call)
+        message = _message(call, sender) | ({} if gas is None else {"gas": hex(gas)})
+        return self.ask("eth_call", [message, block], lambda result: read(data(result)), call)
 
     def estimate_gas(self, call: Call, sender: str) -> int:
         """A revert raises `Refused`."""
-        return self.ask("eth_estimateGas", [_message(call, sender)], quantity, call)
+        return self.ask("eth_estimateGas", [_message(call, sender), "latest"], quantity, call)
 
     def ask(self, method: str, parameters: list[Any], read: Callable[[Any], T], call: Call | None = None) -> T:
         """`call` is the one that the request executes, if any."""
@@ -136,19 +141,12 @@ class Ethereum:
             raise Refused(f"{call.what} is refused: {reason}", reason)
         raise EthereumError(f"{self.name} refused {method}: {self._without_secrets(message)}", "rpcError")
 
-    def _exchange(self, method: str, parameters: list[Any]) -> Any:
-        try:
-            return self._provider.request(method, parameters)
-        except Exception as error:
-            status = getattr(getattr(error, "response", None), "status_code", None)
-            if status is not None:
-                failure = EthereumError(f"{self.name} answered with status {status:d}", f"http{status:d}")
-            elif isinstance(error, OSError):
-                failure = EthereumError(f"{self.name} does not answer ({type(error).__name__})", "unreachable")
-            else:
-                failure = EthereumError(f"{self.name} does not answer in JSON", "badResponse")
-        # Raised outside the handler, it does not keep the original as its context.
-        raise failure
+    def _exchange(self, method: str, parameters: list[Any]) -> Document:
+        request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
+        reply = self._transport.post(json.dumps(request).encode())
+        with suppress(ValueError, ArithmeticError):
+            return parse(reply)
+        raise EthereumError(f"{self.name} does not answer in JSON-RPC", "badResponse")
 
     def _without_secrets(self, text: str) -> str:
         """A provider may quote the key that it refuses."""

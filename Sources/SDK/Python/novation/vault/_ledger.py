@@ -6,15 +6,17 @@ Unless it says otherwise, a read is linearizable: it reflects all that the netwo
 import struct
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Self
 
+from .._blocking_node import BlockingNode
 from .._calls import run_blocking
 from .._client import Client
 from .._documents import Document
 from .._errors import ReadError
-from .._node import Request
+from .._node import Reply, Request
 from .._wire import DOLLARS, Reader, counted, hex32, sized, to_units
+from ._key_chain import KeyChain
 from ._library import keccak
 
 NANOSECONDS: int = 10**9
@@ -24,10 +26,13 @@ _TOTALS_TABLE: int = 1
 _ACCOUNTS_TABLE: int = 2
 _WITHDRAWALS_TABLE: int = 8
 _SOURCES_TABLE: int = 51
+_NEXT_KEYS_TABLE: int = 165
 _RECORDS_PER_READ: int = 4096
 # A node waits this long for a quorum. A client waits longer for the node, and so learns why there is no answer.
 _QUORUM_SECONDS: int = 3
 _SERVICE_TIMEOUT_SECONDS: int = 2 * _QUORUM_SECONDS
+# How a node's warning about a disk that hangs begins.
+_DISK_WARNING: str = "the disk does not answer"
 
 # The contract's `Proof`: header, state root, signature, number, record and path.
 Proof = tuple[bytes, bytes, tuple[bytes, bytes], int, bytes, list[bytes]]
@@ -92,6 +97,7 @@ class Position:
     # The percentage that it has of a state that it is fetching.
     fetched: object
     has_peers: bool
+    is_disk_stuck: bool = False
 
 
 @dataclass(frozen=True)
@@ -132,11 +138,30 @@ class Ledger:
             return found, time // NANOSECONDS
 
         names = [(_WITHDRAWALS_TABLE, _key(number)) for number in numbers]
-        return run_blocking(self.client._fetch(_request(names, "local" if is_local else "linearizable"), read))
+        return run_blocking(self.client._fetch(_request(names, is_local), read))
+
+    def key_chain(self, *, is_local: bool = False) -> KeyChain:
+        return run_blocking(self.client._read("/v1/keys", _consistency(is_local), KeyChain.read))
+
+    def next_keys(self, keys: Sequence[str], *, is_local: bool = False) -> tuple[dict[str, str], int]:
+        """The successor that each of these group keys has named, if any, and the ledger's time in seconds (REKEY-5).
+
+        This record exists a moment before its key takes over, and so before `key_chain` has it.
+        """
+
+        def read(answer: bytes) -> tuple[dict[str, str], int]:
+            time, records = _values(answer)
+            pairs = zip(keys, records, strict=True)
+            return {key: Reader(record).take(32).hex() for key, record in pairs if record}, time // NANOSECONDS
+
+        names = [(_NEXT_KEYS_TABLE, bytes.fromhex(key)) for key in keys]
+        return run_blocking(self.client._fetch(_request(names, is_local), read))
 
     def position(self) -> Position:
         def read(status: Document) -> Position:
-            return Position(status["height"], (status.get("sync") or {}).get("statePercent"), status["peers"] > 0)
+            fetched = (status.get("sync") or {}).get("statePercent")
+            is_disk_stuck = any(warning.startswith(_DISK_WARNING) for warning in status["warnings"])
+            return Position(status["height"], fetched, status["peers"] > 0, is_disk_stuck)
 
         return run_blocking(self.client._read("/v1/status", {}, read))
 
@@ -144,14 +169,14 @@ class Ledger:
         request = _request([(_ACCOUNTS_TABLE, account)])
         return run_blocking(self.client._fetch(request, lambda answer: _values(answer)[1] != [None]))
 
-    def open_withdrawals(self, source: int) -> list[Withdrawal]:
+    def open_withdrawals(self, source: int, *, is_local: bool = False) -> list[Withdrawal]:
         """Oldest first. One that closes meanwhile may be missing."""
-        listed = self.client.withdrawals(consistency="linearizable", timeout=_QUORUM_SECONDS)
+        listed = self.client.withdrawals(consistency="local" if is_local else "linearizable", timeout=_QUORUM_SECONDS)
         numbers = [row.withdrawal for row in listed if row.source == source]
         # An ID needs the record's bytes, which the list lacks.
         found: list[Withdrawal] = []
         for start in range(0, len(numbers), _RECORDS_PER_READ):
-            found += self.withdrawals(numbers[start : start + _RECORDS_PER_READ])[0].values()
+            found += self.withdrawals(numbers[start : start + _RECORDS_PER_READ], is_local=is_local)[0].values()
         return found
 
     def books(self, source: int) -> Books:
@@ -183,6 +208,21 @@ class Ledger:
         return run_blocking(self.client._read(f"/v1/withdrawals/{number}", parameters, read))
 
 
+class _ServiceNode(BlockingNode):
+    """A service reads no long documents, and decoding one must stay well within its unit's memory."""
+
+    _reply_bytes_max = 16 << 20
+
+    async def _send(self, request: Request, seconds: float) -> Reply:
+        return await super()._send(
+            replace(request, headers={**request.headers, "Accept-Encoding": "identity"}), seconds
+        )
+
+
+class _ServiceClient(Client):
+    _node_type = _ServiceNode
+
+
 @contextmanager
 def ledger_of(node: str, chain_id: str) -> Iterator[Ledger]:
     """A connection for one step of a service. Believe what it has read only once the `with` block has ended.
@@ -190,7 +230,7 @@ def ledger_of(node: str, chain_id: str) -> Iterator[Ledger]:
     A node can restart under another genesis at any time, and records do not name their chain. So the chain is checked
     at both ends. Otherwise every request would look forged, and the vault would be frozen by mistake.
     """
-    with Client(node, chain_id=chain_id, timeout=_SERVICE_TIMEOUT_SECONDS, proof=False) as client:
+    with _ServiceClient(node, chain_id=chain_id, timeout=_SERVICE_TIMEOUT_SECONDS, proof=False) as client:
         yield Ledger(client)
         if client.genesis().chain_id != chain_id:
             raise ReadError(f"the node no longer serves the chain {chain_id}", "wrongChain")
@@ -200,9 +240,13 @@ def _key(number: int) -> bytes:
     return struct.pack("<Q", number)
 
 
-def _request(names: Sequence[tuple[int, bytes]], consistency: str = "linearizable") -> Request:
+def _consistency(is_local: bool) -> dict[str, str]:
+    return {"consistency": "local" if is_local else "linearizable", "timeout": str(_QUORUM_SECONDS)}
+
+
+def _request(names: Sequence[tuple[int, bytes]], is_local: bool = False) -> Request:
     body = counted([bytes([table]) + sized(key) for table, key in names])
-    return Request("/v1/records", {"consistency": consistency, "timeout": str(_QUORUM_SECONDS)}, body)
+    return Request("/v1/records", _consistency(is_local), body)
 
 
 def _values(answer: bytes) -> tuple[int, list[bytes | None]]:

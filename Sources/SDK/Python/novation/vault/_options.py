@@ -67,26 +67,31 @@ def _parser() -> _Parser:
 
     new_key = command("new-key", "Create an Ethereum key, and print its address.")
     new_key.add_argument("file", metavar="FILE", help="the file to create")
-    new_key.add_argument("--password-file", metavar="FILE", help="encrypt the key with this file's first line")
+    protection = new_key.add_mutually_exclusive_group(required=True)
+    protection.add_argument("--password-file", metavar="FILE", help="encrypt the key with this file's first line")
+    protection.add_argument("--unencrypted", action="store_true", help="store the key in the clear")
 
     deploy = command("deploy", "Create the vault of a running network.")
     _add_ethereum(deploy)
     _add_key(deploy, "pays for the creation, and has no rights afterwards")
     _add_terms(deploy)
 
-    verify = command("verify", "Check that this release's code created the vault, and print its first terms.")
+    verify = command("verify", "Check that a release's code created the vault, and print its first terms.")
     _add_vault(verify)
     _add(verify, "--transaction", "HASH", _transaction_hash, "the transaction that created it, as `deploy` printed it")
 
-    pay = command("pay", "Request and pay the network's authorised withdrawals, until stopped.")
+    pay = command("pay", "Send the vault each new group key and each authorised withdrawal, until stopped.")
     _add_vault(pay)
     _add_key(pay, "pays the gas; nothing else should use it")
     _add_node(pay)
     _add_service(pay)
     _add(pay, "--least", "USD", _decimal(DOLLARS, 0, AMOUNT_MAX), "leave smaller withdrawals to their owners", "10")
-    _add(pay, "--highest-gas-price", "GWEI", _decimal(9, 1, 10**6 * GWEI), "never pay more for a unit of gas", "20")
+    meaning = "never pay more for a unit of a withdrawal's gas"
+    _add(pay, "--highest-gas-price", "GWEI", _decimal(9, 1, 10**6 * GWEI), meaning, "20")
+    meaning = "request no withdrawals while the last day's gas has cost more than this"
+    _add(pay, "--daily-gas", "ETHER", lambda text: _decimal(9, 1, 10**6 * GWEI)(text) * GWEI, meaning, "1")
 
-    watch = command("watch", "Freeze the vault after a forged request or a shortfall, until stopped.")
+    watch = command("watch", "Freeze the vault after a forgery or a shortfall, until stopped.")
     _add_vault(watch)
     _add_key(watch, "may freeze the vault; nothing else should use it")
     _add(watch, "--node", "SOCKET", _socket, "the Unix socket of your own Novation node")
@@ -130,13 +135,17 @@ def _add_service(parser: argparse.ArgumentParser) -> None:
     _add(parser, "--every", "SECONDS", lambda text: milliseconds(text) / 1000, "the pause between two passes", "6")
     meaning = "serve /metrics, /healthz and /readyz here"
     parser.add_argument("--metrics-listen", metavar="HOST:PORT", type=_checked(_listen_address), help=meaning)
+    meaning = "test the vault, the node and the key once, send nothing, and exit with 0 if all is well"
+    parser.add_argument("--check", action="store_true", help=meaning)
 
 
 def _add_terms(parser: argparse.ArgumentParser) -> None:
     _add_node(parser)
     pin = _checked(lambda text: hex32(text, "it").hex())
     parser.add_argument("--chain", metavar="ID", type=pin, help="fail unless the network has this chain ID")
-    parser.add_argument("--group-key", metavar="KEY", type=pin, help="fail unless the network signs with this key")
+    parser.add_argument(
+        "--group-key", metavar="KEY", type=pin, help="fail unless the network has this key, or a successor of it"
+    )
     _add(parser, "--token", "ADDRESS", _address, "the USDC contract")
     _add(parser, "--guardian", "ADDRESS", _checksummed_address, "the operators' multi-signature wallet")
     parser.add_argument(
@@ -155,7 +164,9 @@ def _add_terms(parser: argparse.ArgumentParser) -> None:
     dispute, notice = _decimal(0, 1, _DAY_SECONDS), _decimal(0, 1, 90 * _DAY_SECONDS)
     _add(parser, "--dispute-period", "SECONDS", dispute, "between a request and its payment", str(DISPUTE_SECONDS))
     _add(parser, "--notice-period", "SECONDS", notice, "before a change by the guardian", str(NOTICE_SECONDS))
-    meaning = "allow a guardian that is one key, short periods, or a daily limit below the network's"
+    meaning = (
+        "allow a guardian that is not known to need several keys, short periods, or a daily limit below the network's"
+    )
     parser.add_argument("--allow-weak-terms", action="store_true", help=meaning)
     parser.add_argument("--json", action="store_true", help="print one JSON document")
 

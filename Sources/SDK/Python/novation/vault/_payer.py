@@ -1,80 +1,59 @@
-"""VAULT-11: takes both steps of every authorised withdrawal, so that traders need no gas.
+"""VAULT-11: gives the vault each new group key, and takes both steps of every withdrawal, so traders need no gas.
 
 Each pass works out what is due from the ledger and the vault alone. A kill, a reorganisation or another payer
-therefore needs no recovery. All that it remembers is what to wait for, and losing that costs only time.
+therefore needs no recovery.
 
-A pass sends a batch with consecutive nonces, and the next batch waits until blocks have taken it. If they take none
-of it, a new batch with higher fees replaces it.
+The work has three ranks, and a lower one can never starve a higher one:
+
+1. A succession. Until the vault has it, past validators can sign for the network, so no limit on gas holds it back.
+2. Payments that are due. Most of their gas has been spent, so the daily budget does not hold them back either.
+3. Requests, while the budget lasts and the key would still have the ether for a succession.
+
+The first two need only the node's last state, and so go on during a halt.
 """
 
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Literal
 
 from .._errors import ReadError
+from ._batch import BATCH_MAX, Batches
+from ._budget import GasBudget
 from ._contract import PAID, UNREQUESTED, Contract, Report, Terms
 from ._errors import Refused
 from ._ethereum import Block, Call, Ethereum
 from ._health import Health
+from ._key_chain import follow_call
 from ._ledger import Ledger, Withdrawal, ledger_of
 from ._log import log
 from ._payable import dollars, payment_fault, request_call
-from ._sending import Fees, ether, gas_limit, send, sign
+from ._retries import Retries, Step
+from ._sending import Fees, ether, gas_limit
+from ._service import Duty
 from ._wallet import Wallet
 
-Step = Literal["request", "pay"]
-
-# geth keeps this many waiting transactions of one account, even when its pool is full.
-_BATCH_MAX: int = 16
-_STUCK_AFTER_BLOCKS: int = 3
-_RETRY_SECONDS_MAX: int = 600
-# Both steps of one withdrawal, with their margins.
-_PAYOUT_GAS: int = 1_000_000
+# The key should hold the budget of at least this part of a day, which leaves an operator hours to fund it.
+_LOW_FUNDS_DIVISOR: int = 10
 
 
 @dataclass(frozen=True)
 class PayerOptions:
-    # In millionths of a dollar, in wei for each unit of gas, and in seconds.
+    # In millionths of a dollar, in wei for each unit of gas, in wei, and in seconds.
     least: int
     highest_gas_price: int
+    daily_gas: int
     pause: float
 
 
-def due_step(withdrawal: Withdrawal, progress: int, terms: Terms, now: int, available: int) -> Step | None:
-    """`now` is the time of Ethereum's latest block, and `available` what the vault can still pay at that time."""
+def due_step(withdrawal: Withdrawal, progress: int, terms: Terms, now: int) -> Step | None:
+    """`now` is the time of Ethereum's latest block."""
     if not withdrawal.is_authorised or progress == PAID:
         return None
     if progress == UNREQUESTED:
         # A request is wasted unless there is some time left for both transactions to reach a block.
         paid_by = now + terms.dispute_period + terms.dispute_period // 10
         return "request" if paid_by < withdrawal.payable_until else None
-    return "pay" if progress <= now < withdrawal.payable_until and withdrawal.amount <= available else None
-
-
-class Retries:
-    """After each attempt at a step, the next waits twice as long. That also bounds the gas lost to one that reverts."""
-
-    def __init__(self, first_delay: float) -> None:
-        self._first_delay: float = first_delay
-        # The last delay and its end, by withdrawal and step.
-        self._delays: dict[tuple[int, Step], tuple[float, float]] = {}
-
-    def allows(self, number: int, step: Step, now: float) -> bool:
-        return (number, step) not in self._delays or now >= self._delays[number, step][1]
-
-    def delay(self, number: int) -> float:
-        """The longer of the two steps' last delays, or 0 for a withdrawal that has not been tried."""
-        steps: tuple[Step, ...] = ("request", "pay")
-        return max(self._delays.get((number, step), (0, 0))[0] for step in steps)
-
-    def note_attempt(self, number: int, step: Step, now: float) -> None:
-        earlier = self._delays.get((number, step))
-        delay = min(2 * earlier[0], _RETRY_SECONDS_MAX) if earlier else self._first_delay
-        self._delays[number, step] = delay, now + delay
-
-    def forget(self, number: int) -> None:
-        self._delays.pop((number, "request"), None)
-        self._delays.pop((number, "pay"), None)
+    return "pay" if progress <= now < withdrawal.payable_until else None
 
 
 class Payer:
@@ -85,43 +64,79 @@ class Payer:
         self._wallet: Wallet = wallet
         self._options: PayerOptions = options
         self._health: Health = health
+        self._batches: Batches = Batches(contract.ethereum, wallet)
+        self._budget: GasBudget = GasBudget(options.daily_gas)
         self._retries: Retries = Retries(options.pause)
         # The numbers of the withdrawals that were unpaid in the last pass, and of those among them that it leaves.
         self._unpaid: set[int] = set()
         self._left: set[int] = set()
-        # The wallet's next nonce, and the number of the block since which its transaction has waited.
-        self._waiting: tuple[int, int] | None = None
-        self._last_fees: Fees | None = None
+
+    def duties(self) -> list[Duty]:
+        return [Duty("payments", self.make_pass, self._options.pause)]
+
+    def check_key(self) -> None:
+        self._check_funds(self._ethereum.block())
 
     def make_pass(self) -> None:
         self._contract.check()
-        # The nonces come first. If none waits, then the block has the effects of all earlier transactions.
-        nonce = self._ethereum.nonce(self._wallet.address)
-        is_waiting = self._ethereum.nonce(self._wallet.address, "pending") > nonce
-        block = self._ethereum.block()
-        report = self._contract.report(block)
-        self._health.note("vault", "external", "it is frozen" if report.is_frozen else None)
-        self._check_funds()
-
-        with ledger_of(self._node, report.terms.network.chain_id) as ledger:
-            self._ethereum.require_recent(block, ledger.books(report.terms.source).time)
-            unpaid = self._read_unpaid(ledger, report.terms, block)
-            if not is_waiting:
-                self._waiting = self._last_fees = None
-            elif not self._is_stuck(nonce, block):
+        block = self._batches.begin()
+        balance = self._check_funds(block)
+        network = self._contract.network(block)
+        with ledger_of(self._node, network.chain_id) as ledger:
+            if self._follow(ledger, network.group_key, block):
                 return
-            fees = self._affordable_fees(block)
-            if fees and not report.is_frozen:
-                self._send_batch(ledger, unpaid, report, block, nonce, fees)
+            report = self._contract.report(block)
+            self._health.note("vault", "external", "it is frozen" if report.is_frozen else None)
+            due = self._read_due(ledger, report.terms, block)
+            is_open = not report.is_frozen and not self._batches.must_wait(block)
+            fees = self._affordable_fees(block) if is_open else None
+            if fees:
+                self._pay(due["pay"], ledger, report, fees)
+            # This read needs a quorum, as every proof does. So a halt is one problem, and ends the pass here.
+            self._ethereum.require_recent(block, ledger.books(report.terms.source).time)
+            if fees:
+                self._request(due["request"], ledger, report.terms, fees, balance)
 
-    def _check_funds(self) -> None:
-        needed = _PAYOUT_GAS * self._options.highest_gas_price
-        problem = f"{self._wallet.address} has less than the {ether(needed)} that a payout can cost"
-        self._health.note("key", "funds", problem if self._ethereum.balance(self._wallet.address) < needed else None)
+    def _check_funds(self, block: Block) -> int:
+        """Returns the key's balance."""
+        balance = self._ethereum.balance(self._wallet.address)
+        self._budget.note_balance(balance, block.time)
+        needed = self._options.daily_gas // _LOW_FUNDS_DIVISOR
+        problem = f"{self._wallet.address} has less than {ether(needed)}, a tenth of --daily-gas"
+        self._health.note("gas", "funds", problem if balance < needed else None)
+        return balance
 
-    def _read_unpaid(self, ledger: Ledger, terms: Terms, block: Block) -> list[tuple[Withdrawal, int]]:
-        """The authorised withdrawals that are this payer's to pay, oldest first, each with its progress."""
-        authorised = [withdrawal for withdrawal in ledger.open_withdrawals(terms.source) if withdrawal.is_authorised]
+    # Successions
+
+    def _follow(self, ledger: Ledger, key: str, block: Block) -> bool:
+        """Returns whether a succession is on its way. It takes the place of a withdrawal's step that is waiting."""
+        certified = ledger.key_chain(is_local=True).certified_after(key)
+        if certified is None or not self._contract.release().follows:
+            self._health.clear("succession")
+            return False
+        call = follow_call(self._contract, certified)
+        if self._batches.has_sent_first(call) and self._batches.must_wait(block):
+            return True
+        try:
+            gas = gas_limit(self._ethereum, self._wallet, call)
+        except Refused as refusal:
+            is_lost_race = refusal.reason == "another key"
+            self._health.note("succession", "external", None if is_lost_race else str(refusal))
+            return is_lost_race
+        self._health.clear("succession")
+        usual = Fees.usual(self._ethereum, block)
+        # This outbids whatever the payer has sent before, but a node that holds transactions back cannot drive it up.
+        ceiling = 2 * max(usual.most, self._options.highest_gas_price)
+        fees = self._batches.replacing(usual).capped(ceiling)
+        self._batches.add(call, gas, fees, f"the succession of the group key {key}")
+        return True
+
+    # Withdrawals
+
+    def _read_due(self, ledger: Ledger, terms: Terms, block: Block) -> dict[Step, list[Withdrawal]]:
+        """The withdrawals that are this payer's to pay, oldest first, by the step that is due."""
+        listed = ledger.open_withdrawals(terms.source, is_local=True)
+        authorised = [withdrawal for withdrawal in listed if withdrawal.is_authorised]
         progress = self._contract.progress([withdrawal.id for withdrawal in authorised], block)
         unpaid = [pair for pair in zip(authorised, progress, strict=True) if pair[1] != PAID]
 
@@ -131,7 +146,12 @@ class Payer:
             self._left.discard(number)
             self._health.clear(f"withdrawal {number}")
         self._unpaid = numbers
-        return [pair for pair in unpaid if not self._leaves(pair[0], terms)]
+
+        due: dict[Step, list[Withdrawal]] = {"request": [], "pay": []}
+        for withdrawal, state in unpaid:
+            if not self._leaves(withdrawal, terms) and (step := due_step(withdrawal, state, terms, block.time)):
+                due[step].append(withdrawal)
+        return due
 
     def _leaves(self, withdrawal: Withdrawal, terms: Terms) -> bool:
         fault = payment_fault(withdrawal.amount, withdrawal.destination, self._contract.address, terms)
@@ -142,45 +162,50 @@ class Payer:
             log(f"leaving withdrawal {withdrawal.number}: {fault}")
         return fault is not None
 
-    def _is_stuck(self, nonce: int, block: Block) -> bool:
-        if self._waiting is None or self._waiting[0] != nonce:
-            self._waiting = nonce, block.number
-        return block.number >= self._waiting[1] + _STUCK_AFTER_BLOCKS
-
     def _affordable_fees(self, block: Block) -> Fees | None:
-        """Without `_last_fees` after a restart, the node may refuse some passes until these outbid the waiting ones."""
         fees, ceiling = Fees.usual(self._ethereum, block), self._options.highest_gas_price
         is_dear = block.base_fee + fees.tip > ceiling
         self._health.note("gas price", "external", "it is above --highest-gas-price" if is_dear else None)
-        if is_dear:
-            return None
-        return (fees.outbidding(self._last_fees) if self._last_fees else fees).capped(ceiling)
+        return None if is_dear else self._batches.replacing(fees).capped(ceiling)
 
-    def _send_batch(
-        self, ledger: Ledger, unpaid: list[tuple[Withdrawal, int]], report: Report, block: Block, nonce: int, fees: Fees
-    ) -> None:
+    def _pay(self, due: list[Withdrawal], ledger: Ledger, report: Report, fees: Fees) -> None:
         # A simulation sees none of the batch's earlier payments, so their sum is counted here.
-        available = min(report.allowance, report.token_balance)
-        attempts = 0
-        # What has failed most often comes last, or many unpayable withdrawals would take up every batch.
-        for withdrawal, progress in sorted(unpaid, key=lambda pair: self._retries.delay(pair[0].number)):
-            step = due_step(withdrawal, progress, report.terms, block.time, available)
-            if step is None or not self._retries.allows(withdrawal.number, step, time.monotonic()):
+        available = report.token_balance
+        if not self._contract.release().queues:
+            available = min(available, report.allowance)
+        for withdrawal in self._in_turn([one for one in due if one.amount <= available], "pay"):
+            if withdrawal.amount <= available and (prepared := self._prepare(ledger, withdrawal, "pay", report.terms)):
+                self._send(withdrawal, "pay", *prepared, fees)
+                available -= withdrawal.amount
+
+    def _request(self, due: list[Withdrawal], ledger: Ledger, terms: Terms, fees: Fees, balance: int) -> None:
+        problem = None
+        if due and self._budget.left <= 0:
+            problem = "--daily-gas is used up, so withdrawals wait"
+        for withdrawal in self._in_turn(due, "request"):
+            if self._batches.cost >= self._budget.left:
+                break
+            if not (prepared := self._prepare(ledger, withdrawal, "request", terms)):
                 continue
-            if prepared := self._prepare(ledger, withdrawal, step, report.terms):
-                call, gas = prepared
-                transaction = sign(self._ethereum, self._wallet, call, nonce, gas, fees)
-                self._last_fees = fees
-                # A failure here concerns the key or the node. It ends the pass, so it leaves no gap in the nonces.
-                send(self._ethereum, transaction)
-                log(f"sent {step} for withdrawal {withdrawal.number} in transaction {transaction.hash}")
-                self._waiting = None
-                nonce += 1
-                available -= withdrawal.amount if step == "pay" else 0
-            self._retries.note_attempt(withdrawal.number, step, time.monotonic())
-            attempts += 1
-            if attempts == _BATCH_MAX:
-                return
+            call, gas = prepared
+            # A succession checks the same kind of proof as a request, and so costs about as much.
+            if balance - self._batches.cost - gas * fees.most < gas * self._options.highest_gas_price:
+                problem = f"{self._wallet.address} keeps its last ether for a succession, so withdrawals wait"
+                break
+            self._send(withdrawal, "request", call, gas, fees)
+        self._health.note("requests", "funds", problem)
+
+    def _in_turn(self, due: list[Withdrawal], step: Step) -> Iterator[Withdrawal]:
+        """What has failed most often comes last, or many unpayable withdrawals would take up every batch."""
+        now = time.monotonic()
+        allowed = [withdrawal for withdrawal in due if self._retries.allows(withdrawal.number, step, now)]
+        for withdrawal in sorted(allowed, key=lambda one: self._retries.delay(one.number, step))[:BATCH_MAX]:
+            if self._batches.count < BATCH_MAX:
+                yield withdrawal
+
+    def _send(self, withdrawal: Withdrawal, step: Step, call: Call, gas: int, fees: Fees) -> None:
+        self._batches.add(call, gas, fees, f"{step} for withdrawal {withdrawal.number}")
+        self._retries.note_attempt(withdrawal.number, step, time.monotonic())
 
     def _prepare(self, ledger: Ledger, withdrawal: Withdrawal, step: Step, terms: Terms) -> tuple[Call, int] | None:
         """The call and its gas limit, or None if this step would fail at present."""
@@ -192,13 +217,14 @@ class Payer:
                 call = self._contract.call("pay", withdrawal.id)
             gas = gas_limit(self._ethereum, self._wallet, call)
         except Refused as refusal:
-            is_lost_race = refusal.reason in ("already requested", "already paid")
-            self._health.note(subject, "external", None if is_lost_race else str(refusal))
-            return None
+            problem = None if refusal.reason in ("already requested", "already paid") else str(refusal)
         except ReadError as error:
             if error.code == "unreachable":
                 raise
-            self._health.note(subject, "external", None if error.code == "notFound" else str(error))
-            return None
-        self._health.clear(subject)
-        return call, gas
+            problem = None if error.code == "notFound" else str(error)
+        else:
+            self._health.clear(subject)
+            return call, gas
+        self._health.note(subject, "external", problem)
+        self._retries.note_attempt(withdrawal.number, step, time.monotonic())
+        return None

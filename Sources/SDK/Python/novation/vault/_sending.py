@@ -18,13 +18,24 @@ T = TypeVar("T")
 GWEI: int = 10**9
 POLL_SECONDS: float = 0.5
 
-# With these words, geth says that it has not taken a transaction. After any other error it may have passed it on.
+# With these words, a node says that it has not taken a transaction. After any other error it may have passed it on.
+# They are those of geth, Reth and Nethermind. The last three come from Nethermind's older releases.
 _REFUSALS: dict[str, str] = {
     "underpriced": "underpriced",
     "insufficient funds": "insufficientFunds",
     "intrinsic gas too low": "refused",
     "exceeds block gas limit": "refused",
-    "exceeds the configured cap": "refused",
+    "exceeds the configured cap": "feeCap",
+    "gas limit too high": "refused",
+    "gas limit reached": "refused",
+    "exceeds max transaction gas limit": "refused",
+    "below minimum": "underpriced",
+    "txpool is full": "underpriced",
+    "node is syncing": "refused",
+    "in-flight transaction limit": "refused",
+    "replacementnotallowed": "underpriced",
+    "feetoolow": "underpriced",
+    "insufficientfunds": "insufficientFunds",
 }
 _RESEND_SECONDS: int = 15
 
@@ -63,8 +74,14 @@ def ether(wei: int) -> str:
 
 
 def gas_limit(ethereum: Ethereum, wallet: Wallet, call: Call) -> int:
-    """Simulates the call, and raises `Refused` if it would revert. The margin is for a state that changes meanwhile."""
-    return ethereum.estimate_gas(call, wallet.address) * 11 // 10 + 50_000
+    """Simulates the call, and raises `Refused` if it would revert.
+
+    The state may change before the call executes, so that it must fill one more storage slot. What that costs is up to
+    Ethereum's forks, so the margin is a share of the estimate. Unused gas is not paid for. A creation depends on no
+    state, and must stay below the limit of a transaction.
+    """
+    estimate = ethereum.estimate_gas(call, wallet.address)
+    return estimate * 11 // 10 if call.to is None else estimate * 5 // 2
 
 
 def sign(ethereum: Ethereum, wallet: Wallet, call: Call, nonce: int, gas: int, fees: Fees) -> Signed:
@@ -80,8 +97,9 @@ def send(ethereum: Ethereum, transaction: Signed) -> None:
         answer = str(error).lower() if error.code == "rpcError" else ""
         for words, code in _REFUSALS.items():
             if words in answer:
-                raise NotSent(str(error), code) from None
-        if "already known" not in answer:
+                advice = ": wait for cheaper gas, or raise the node's cap on fees" if code == "feeCap" else ""
+                raise NotSent(f"{error}{advice}", code) from None
+        if "alreadyknown" not in answer.replace(" ", ""):
             raise
 
 

@@ -27,6 +27,11 @@ class Token:
         if not self._ethereum.call(self._call("transfer", recipient, amount), _number, sender=sender):
             raise Refused("the token's transfer is refused", "transfer failed")
 
+    def confirms_transfers(self, owner: str) -> bool:
+        """Whether `transfer` and `transferFrom` return true, as the vault requires. Some tokens return nothing."""
+        calls = (self._call("transfer", owner, 0), self._call("transferFrom", owner, owner, 0))
+        return all(self._ethereum.call(call, bytes, sender=owner) == (1).to_bytes(32) for call in calls)
+
     def _call(self, name: str, *arguments: str | int) -> Call:
         inputs = [{"type": "address" if isinstance(argument, str) else "uint256"} for argument in arguments]
         function = {"type": "function", "name": name, "inputs": inputs}

@@ -1,19 +1,20 @@
-"""VAULT-12: freezes the vault if a request is forged, or if the reserves fall short.
+"""VAULT-12: freezes the vault if a request or a group key is forged, or if the reserves fall short.
 
-A node that is down, behind or alone is never a reason to freeze. It only raises an alert.
+A node that is down, behind, alone or waiting for its disk is never a reason to freeze. It only raises an alert.
 """
 
 import threading
 
-from ._contract import Contract
+from ._contract import Contract, Succession
 from ._ethereum import Block, Ethereum
-from ._freezer import FREEZE_GAS, Freezer
+from ._freezer import Freezer
 from ._health import Health
 from ._log import log
 from ._requests import RequestCheck
 from ._reserves import read_discrepancy
 from ._sending import GWEI, POLL_SECONDS, ether
 from ._service import Duty
+from ._successions import SuccessionCheck
 from ._wallet import Wallet
 
 # A freeze may be needed just when gas is dear, so the key should be able to pay at least this price.
@@ -28,17 +29,21 @@ class Watcher:
         self._wallet: Wallet = wallet
         self._health: Health = health
         self._requests: RequestCheck = RequestCheck(contract, node, health, self._demand_freeze)
+        self._successions: SuccessionCheck = SuccessionCheck(contract, node, health, self._demand_freeze)
         self._freezer: Freezer = Freezer(contract, wallet)
         # It stays set until the vault is frozen, even if the evidence disappears or the node stops answering.
         self._must_freeze: threading.Event = threading.Event()
+        # The last false succession. No freeze has done its work while the vault follows it.
+        self._to_roll_back: Succession | None = None
         # A block in which the vault was frozen after that, until it is final.
         self._frozen_in: Block | None = None
 
     def duties(self, pause: float) -> list[Duty]:
         return [
             Duty("requests", self._requests.make_pass, pause),
+            Duty("successions", self._successions.make_pass, pause),
             Duty("reserves", self._check_reserves, pause),
-            Duty("key", self._check_key, pause),
+            Duty("key", self.check_key, pause),
             Duty("freezing", self._freeze_if_demanded, POLL_SECONDS),
         ]
 
@@ -52,14 +57,16 @@ class Watcher:
             self._demand_freeze(problem)
         self._health.note("shortfall", "funds", problem)
 
-    def _check_key(self) -> None:
+    def check_key(self) -> None:
+        """Raises `Refused` unless the key may freeze the vault. Too little ether for that is a problem of its own."""
         self._contract.check()
-        needed = FREEZE_GAS * max(_GAS_PRICE_RESERVED, self._freezer.urgent_fees(self._ethereum.block()).most)
+        price = max(_GAS_PRICE_RESERVED, self._freezer.urgent_fees(self._ethereum.block()).most)
+        needed = self._freezer.gas_limit() * price
         problem = f"{self._wallet.address} has less than the {ether(needed)} that a freeze can cost"
         self._health.note("gas", "funds", problem if self._ethereum.balance(self._wallet.address) < needed else None)
-        self._freezer.check_key()
 
-    def _demand_freeze(self, reason: str) -> None:
+    def _demand_freeze(self, reason: str, to_roll_back: Succession | None = None) -> None:
+        self._to_roll_back = to_roll_back or self._to_roll_back
         is_new = not self._must_freeze.is_set()
         self._must_freeze.set()
         if is_new:
@@ -67,7 +74,7 @@ class Watcher:
 
     def _freeze_if_demanded(self) -> None:
         if self._must_freeze.is_set():
-            if block := self._freezer.attempt():
+            if block := self._freezer.attempt(self._to_roll_back):
                 self._must_freeze.clear()
                 self._frozen_in = block
                 log(f"the vault is frozen in block {block.number}")
