@@ -42,7 +42,7 @@ public struct ChangeOutcomeDocument: Codable, Sendable, Equatable {
   /// remove, replace, replaceKey, groupKey, address or data.
   public var kind: String
   public var summary: String
-  /// - Values: proposal, evidence, health
+  /// - Values: proposal, evidence, health, departure
   public var cause: String
   /// Whether a quorum or a rule had decided it.
   public var wasApproved: Bool

@@ -207,7 +207,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var awaited: [String]
     /// The failures after which it is dropped at the latest. Only for a change of the committee.
     public var attemptsAllowed: UInt32?
-    /// - Values: proposal, evidence, health
+    /// - Values: proposal, evidence, health, departure
     public var cause: String
     /// When it lapses without a quorum (VOTE-1). Absent once it is approved, and before protocol version 7.
     public var lapsesAt: TimeText?

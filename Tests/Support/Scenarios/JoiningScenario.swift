@@ -25,7 +25,8 @@ public struct JoiningScenario: Hashable, Sendable {
   public func run(seed: UInt64) -> [SimulationViolation] {
     var options = ChangeStage.options(seed: seed)
     (options.joiners, options.handovers) = (5, HandoverOptions())
-    if isPruned { options.stateSync = StateSyncOptions() }
+    // Under version 6 the founders' disks can still sign with the invitation's own key, which is the harder case for a state.
+    if isPruned { (options.stateSync, options.version) = (StateSyncOptions(), 6) }
     let truth = ChangeStage(options)
     var invitation: TrustPoint?
     let violations = truth.perform { invitation = try joinTrueChain(truth) }.violations
@@ -54,7 +55,7 @@ public struct JoiningScenario: Hashable, Sendable {
 
   private func meetRetiredValidators(_ stage: ChangeStage, invitedBy invitation: TrustPoint) throws {
     let (simulation, host) = (stage.simulation, stage.hosts[Self.newcomer])
-    try stage.require(stage.front.process?.replica.groupKey == invitation.groupKeys.last, "the disks have the true key")
+    try stage.require(stage.front.process?.replica.groupKey == invitation.groupKeys.first, "the disks have a true key")
     if isPruned { try stage.hurry(until: invitation.height + Self.lead) }
     let disks = RetiredDisks(capturing: host, invitedBy: invitation, in: simulation)
     guard !isPruned else {
