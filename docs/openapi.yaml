@@ -1653,10 +1653,11 @@ paths:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
+        - $ref: "#/components/parameters/Proof"
         - $ref: "#/components/parameters/Votes"
       responses:
         "200":
-          description: "The certificate for that height, or for the next height that has one."
+          description: "The certificate for that height, or for the next height that has one. With proof=true, those of retired keys are passed over."
           content:
             application/json:
               schema:

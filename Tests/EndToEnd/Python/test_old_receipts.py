@@ -1,4 +1,4 @@
-"""PROOF-5 to PROOF-7 on real processes: what happened before three successions is proven under the present key alone."""
+"""PROOF-5 to PROOF-7 on real processes: what came before three successions is proven under the present key."""
 
 import copy
 import json

@@ -85,6 +85,9 @@ extension NetworkTests {
       // An old certificate still names the key that signed it.
       let early: String = try save(["certificate", String(oldHeight)], as: "early.json")
       #expect(devnet.run(["verify", early, "--chain", devnet.chain, "--group-key", oldKey]).code == 0)
+      // PROOF-5: its block needs only the new key.
+      let block: String = try save(["block", String(oldHeight), "--proof"], as: "block.json")
+      #expect(devnet.run(["verify", block, "--chain", devnet.chain, "--group-key", newKey]).code == 0)
 
       expectRefusal(verify(proof, trust: pin), "not under the trusted")
       let forged: String = try write(
