@@ -11,8 +11,8 @@ struct ValidatorCommand: AsyncParsableCommand {
     commandName: "validator", abstract: "Inspect the validator set, and decide changes by quorum.",
     discussion: """
       One validator proposes a change and a quorum approves it, each signing with its voting key: its operator \
-      key, or without one its identity key. The group key is then reshared to the new set, which takes over \
-      within seconds; before protocol version 5, that takes one to two epochs. See docs/validator-changes.md, and \
+      key, or without one its identity key. The new set takes over within seconds, with a new group key if \
+      any key has left; before protocol version 5, that takes one to two epochs. See docs/validator-changes.md, and \
       docs/governance.md for changes of the market.
       """,
     subcommands: [
