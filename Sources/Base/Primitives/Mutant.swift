@@ -148,6 +148,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Upgrades and open votes.
   case upgradeIgnoresTime, upgradeIgnoresReadiness, openVoteNeverLapses, withdrawnApprovalCounts
   case keyGenerationCountsBlocksOnly
+  // A peer's retired keys and validators.
+  case peerSuccessionUncertified, retiredPeerKeyTrusted, retiredPeerCommitteeKept
   // Beyond the bounds of the checkers' excuses.
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
   case doubtEntersSettlement, futureCandidateAccepted, callBackdated
