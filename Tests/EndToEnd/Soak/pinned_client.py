@@ -1,7 +1,7 @@
 """Usage: pinned_client.py SOCKET CHAIN_ID GROUP_KEY KEY_FILE RECEIPTS_FILE
 
-A trading program that is given one group key at its start, and never another. It appends a JSON line for each order, and
-ends with an error at the first one that fails. It has its own process, so that the local Ethereum does not delay it.
+A trading program that is given one group key at its start, and never another. It appends a JSON line for each order,
+and ends at the first one that fails. It has its own process, so that the local Ethereum does not delay it.
 """
 
 import itertools

@@ -41,10 +41,16 @@ public struct InterchainSystem: StateTables {
   public var inconsistency: String? { swaps.inconsistency ?? links.inconsistency ?? shards.inconsistency }
 
   public mutating func perform(
-    _ step: PortStep, _ house: inout HousePort, keys: KeySchedule, scheme: SignatureScheme, judge: BatchJudge
+    _ step: PortStep, _ house: inout HousePort, groupKey: PublicKey?, successions: [ActivatedSuccession] = [],
+    scheme: SignatureScheme, judge: BatchJudge
   )
     throws(Rejection)
   {
+    func context(_ house: borrowing HousePort, hasResumed: Bool = false) -> InterchainContext {
+      InterchainContext(
+        groupKey: groupKey, successions: successions, scheme: scheme, runningTime: runningTime(at: house.time),
+        hasResumed: hasResumed)
+    }
     switch step {
     case .begin:
       guard var record = clock[SingletonKey()] else { return }
@@ -54,29 +60,19 @@ public struct InterchainSystem: StateTables {
       links.postponeRaises(house: house)
       if record != clock[SingletonKey()] { clock.put(record, for: SingletonKey()) }
       // Links stop, shards close and pending batches are voided before the new chain's first transaction.
-      if hasResumed { endBlock(in: context(house, keys, scheme, hasResumed: true), judge: judge, house: &house) }
+      if hasResumed { endBlock(in: context(house, hasResumed: true), judge: judge, house: &house) }
     case .request(let request, let sender):
       let marks: TableMarks = mark()
       do {
-        try run(request, from: sender, in: context(house, keys, scheme), house: &house)
+        try run(request, from: sender, in: context(house), house: &house)
       } catch {
         rollback(to: marks)
         throw error
       }
       if !isInUse { clock.put(RunningClock(chain: house.chain), for: SingletonKey()) }
     case .end:
-      if isInUse { endBlock(in: context(house, keys, scheme), judge: judge, house: &house) }
+      if isInUse { endBlock(in: context(house), judge: judge, house: &house) }
     }
-  }
-
-  private func context(
-    _ house: borrowing HousePort, _ keys: KeySchedule, _ scheme: SignatureScheme, hasResumed: Bool = false
-  )
-    -> InterchainContext
-  {
-    InterchainContext(
-      groupKey: keys.active?.groupKey, successions: keys.successions, scheme: scheme,
-      runningTime: runningTime(at: house.time), hasResumed: hasResumed)
   }
 
   private mutating func run(

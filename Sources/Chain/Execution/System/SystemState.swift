@@ -195,7 +195,8 @@ public struct SystemState: Sendable {
 
   /// Called by the engine during a block.
   mutating func perform(_ step: PortStep, _ house: inout HousePort) throws(Rejection) {
-    try tables.interchain.perform(step, &house, keys: keys, scheme: scheme, judge: judge)
+    try tables.interchain.perform(
+      step, &house, groupKey: keys.active?.groupKey, successions: keys.successions, scheme: scheme, judge: judge)
   }
 
   /// PROOF-1, before `seal`. `named` is the height whose root the block's header names.

@@ -7,7 +7,7 @@ import Execution
 import Ledger
 public import Primitives
 public import Sodium
-import Threshold
+public import Threshold
 import Wire
 
 extension SimulatedNetwork {
