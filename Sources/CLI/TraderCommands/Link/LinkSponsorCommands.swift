@@ -54,7 +54,7 @@ extension LinkCommand {
       name: .customLong("as"),
       help: ArgumentHelp(
         "This network, as --peer names it on the other one. (default: with its present group key)",
-        valueName: "chain:key"))
+        valueName: "chain:key"), transform: NetworkIdentity.read)
     var named: NetworkIdentity?
     @Option(help: "Number of your sub-account that becomes the link account.") var subaccount: UInt8
     @Option(help: "Address of the link account on the other network. (default: the same as here)")
