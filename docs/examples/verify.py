@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks what a Novation network proves, knowing only its chain id and its group key: docs/spec/cryptography/proofs.md in code.
+"""Checks what a Novation network proves, knowing only its chain id and one of its group keys: docs/spec/cryptography/proofs.md in code.
 
     novation query certificate latest --json | verify.py CHAIN GROUP_KEY
     novation query transaction HASH --proof --json | verify.py CHAIN GROUP_KEY
@@ -10,32 +10,57 @@
     novation query sealing --proof --json | verify.py CHAIN GROUP_KEY
 
 Needs Python 3.8 and PyNaCl. Prints what is proven; ends with an error otherwise.
+
+It follows the successions that a proof brings, and names the new key. It remembers nothing, so give it that key from then on:
+the holders of a retired key can prove anything to whoever still starts from it.
 """
+
 import io, json, struct, sys, time
 from hashlib import blake2b
 from nacl.exceptions import BadSignatureError
 from nacl.signing import VerifyKey
 
+
 def need(holds, otherwise):
     if not holds:
         sys.exit("refused: " + otherwise)
+
 
 digest = lambda *parts: blake2b(b"".join(parts), digest_size=32).digest()
 sized = lambda part: struct.pack("<I", len(part)) + part
 tagged = lambda domain, *parts: digest(bytes([len(domain)]), domain, *map(sized, parts))
 node = lambda tag, left, right: digest(bytes([tag]), left, right)
 
+
+def signed(chain, key, statement, signature):
+    try:
+        VerifyKey(key).verify(tagged(b"novation/final64/v1", chain + statement), signature)
+    except BadSignatureError:
+        need(False, "the signature is not the group's")
+
+
+def newest(key, successions, chain):
+    """The key that the successions lead to. Each is a certificate under the old key, and the record that names the new one."""
+    for succession in map(bytes.fromhex, successions):
+        old, named, statement, signature = struct.unpack_from("<32s36s88s64s", succession)
+        if old == key:
+            signed(chain, key, statement, signature)
+            record(statement[56:], 165, old, named, succession[220:])
+            key = named[:32]
+    return key
+
+
 def certificate(c, chain, key):
     """(height, state root) that the group signed."""
     header, root = bytes.fromhex(c["header"]), bytes.fromhex(c["stateRoot"])
     epoch_view_height = header[:24]
     name = tagged(b"novation/header/v1", chain, header)
-    message = tagged(b"novation/final64/v1", chain + epoch_view_height + name + root)
-    try:
-        VerifyKey(key).verify(message, bytes.fromhex(c["signature"]))
-    except BadSignatureError:
-        need(False, "the signature is not the group's")
+    present = newest(key, c.get("successions", []), chain)
+    signed(chain, present, epoch_view_height + name + root, bytes.fromhex(c["signature"]))
+    if present != key:
+        print(f"the group key is now {present.hex()}: give that from now on", file=sys.stderr)
     return struct.unpack("<Q", header[16:24])[0], root
+
 
 def record(root, table, key, value, path):
     """A record of the state under the root: the bits of its hash say on which side each sibling lies.
@@ -58,15 +83,20 @@ def record(root, table, key, value, path):
         at = node(0x11, sibling, at) if right else node(0x11, at, sibling)
     need(at == root, "the record is not under the certified state root")
 
+
 def ancestry(c, headers, chain, key):
     """(the lowest header, the state roots that are named by height). Each header on the way to the certificate names the one before."""
     height, root = certificate(c, chain, key)
     header, roots = None, {height: root}
     for parent in map(bytes.fromhex, reversed(headers + [c["header"]])):
-        need(not header or tagged(b"novation/header/v1", chain, parent) == header[24:56], "a header that is not the next one's parent")
+        need(
+            not header or tagged(b"novation/header/v1", chain, parent) == header[24:56],
+            "a header that is not the next one's parent",
+        )
         header = parent
         roots[struct.unpack("<Q", header[96:104])[0]] = header[104:136]
     return header, roots
+
 
 def block(document, chain, key):
     header, roots = ancestry(document["proof"]["certificate"], document["proof"]["headers"], chain, key)
@@ -74,6 +104,7 @@ def block(document, chain, key):
     need((height, name) == (document["height"], document["hash"]), "another block")
     need(height not in roots or roots[height].hex() == document["stateRoot"], "another state")
     return f"block {height}, {name}" + (f", state root {roots[height].hex()}" if height in roots else "")
+
 
 def market(document, chain, key):
     """What the record of an order or an instrument says."""
@@ -89,10 +120,14 @@ def market(document, chain, key):
         return f"order {number} at height {height}: {left} of {lots} lots at {price / 10**6:.6f} USD"
     held, volume, last, settled = struct.unpack("<qqqq", value[17:])
     need(document["instrument"]["volume"] == "%d.%03d" % divmod(volume, 1000), "another volume")
-    return (f"instrument {number:x} at height {height}: {held} lots held, last at {last / 10**6:.6f}, "
-        f"settled at {settled / 10**6:.6f} USD")
+    return (
+        f"instrument {number:x} at height {height}: {held} lots held, last at {last / 10**6:.6f}, "
+        f"settled at {settled / 10**6:.6f} USD"
+    )
+
 
 usd = lambda amount: "%d.%06d" % divmod(amount, 10**6)
+
 
 def envelope(outcome):
     """The `sealed` member of a receipt, from what follows the errors of its outcome; None for a plain transaction."""
@@ -105,8 +140,18 @@ def envelope(outcome):
     for count, size in (4, 89), (2, 8), (4, 8), (4, 3):  # fills, withdrawals, combos, errors
         rest.read(number(count) * size)
     state = rest.read(1)
-    return None if not state else {"state": ["opened", "dropped", "abandoned", "refused"][state[0]],
-        "queuedHeight": optional(8), "closedHeight": optional(8), "openedHeight": optional(8), "fee": usd(number(8))}
+    return (
+        None
+        if not state
+        else {
+            "state": ["opened", "dropped", "abandoned", "refused"][state[0]],
+            "queuedHeight": optional(8),
+            "closedHeight": optional(8),
+            "openedHeight": optional(8),
+            "fee": usd(number(8)),
+        }
+    )
+
 
 def receipt(document, chain, key):
     proof = document["proof"]["receipt"] or document["proof"].get("earlierReceipt")
@@ -131,8 +176,10 @@ def receipt(document, chain, key):
     need(outcome[:32].hex() == document["transaction"] and status == document["status"], "another transaction")
     sealed = envelope(outcome)
     need(document.get("sealed") == sealed, "sealed does not follow from the outcome")
-    return (f"receipt of {document['transaction']}: {status} at height {height}, index {index}"
-        + (f", envelope {sealed['state']} for {sealed['fee']} USD" if sealed else ""))
+    return f"receipt of {document['transaction']}: {status} at height {height}, index {index}" + (
+        f", envelope {sealed['state']} for {sealed['fee']} USD" if sealed else ""
+    )
+
 
 def solvency(account, cash, proof):
     """The balance is in the sum of all that the house owes."""
@@ -151,6 +198,7 @@ def solvency(account, cash, proof):
         place //= 3
     need(count and place == 0 and at == root + struct.pack("<q", owed), "the balance is not in the sum of what is owed")
     return f", in {owed / 10**6:.6f} owed against {held / 10**6:.6f} held"
+
 
 def withdrawal(document, chain, key):
     """Whoever keeps the money pays what this prints, each number once. Nothing is taken from the document but what is signed."""
@@ -171,8 +219,11 @@ def withdrawal(document, chain, key):
         need(struct.unpack_from("<I", header, 209)[0] >= 3, "under version 2 a delayed withdrawal needs proof.totals")
     need(signed >= since, "the withdrawal was not authorised yet")
     need(time.time_ns() <= until, "the time in which the withdrawal could be paid is over")
-    return (f"withdrawal {struct.unpack('<Q', number)[0]} at height {height}: source {source} pays "
-        f"{amount // 10**6}.{amount % 10**6:06d} USD of {account.hex()} to {destination!r}")
+    return (
+        f"withdrawal {struct.unpack('<Q', number)[0]} at height {height}: source {source} pays "
+        f"{amount // 10**6}.{amount % 10**6:06d} USD of {account.hex()} to {destination!r}"
+    )
+
 
 def reliability(document, chain, key):
     """The late seconds, the horizon and the add-on follow from the records of the underlying."""
@@ -200,15 +251,22 @@ def reliability(document, chain, key):
     late = {2**i: sum(day[i] for day in days) + max(0, now - 2**i - max(counted, start)) for i in range(12)}
     rate, announced = struct.unpack_from("<qq", add_on)
     expected = {
-        "observedSeconds": observed, "addOnPpm": rate, "nextAddOnPpm": announced,
+        "observedSeconds": observed,
+        "addOnPpm": rate,
+        "nextAddOnPpm": announced,
         "horizonSeconds": next((t for t in late if late[t] <= 2592), 2048),
-        "deadlines": [{"seconds": t, "lateSeconds": s,
-            "reliabilityPpm": (observed - s) * 10**6 // observed if observed else None} for t, s in late.items()],
+        "deadlines": [
+            {"seconds": t, "lateSeconds": s, "reliabilityPpm": (observed - s) * 10**6 // observed if observed else None}
+            for t, s in late.items()
+        ],
     }
     for field, value in expected.items():
         need(document[field] == value, f"{field} does not follow from the records")
-    return (f"reliability of {document['underlying']} at height {height}: {late[1]} of {observed} seconds late, "
-        f"horizon {expected['horizonSeconds']} s, add-on {rate} ppm, next {announced} ppm")
+    return (
+        f"reliability of {document['underlying']} at height {height}: {late[1]} of {observed} seconds late, "
+        f"horizon {expected['horizonSeconds']} s, add-on {rate} ppm, next {announced} ppm"
+    )
+
 
 def sealing(document, chain, key):
     """The sealing key and its terms. Seal to the key only if the age that this prints is at most a minute."""
@@ -227,14 +285,20 @@ def sealing(document, chain, key):
     queue = queue or bytes(6)
     locked = queue[13 if queue[4] else 5] == 1
     expected = {
-        "enabled": on == 1, "key": public and public.hex(), "generation": generation, "threshold": threshold,
-        "fee": usd(fee), "windowMilliseconds": window, "locked": locked,
+        "enabled": on == 1,
+        "key": public and public.hex(),
+        "generation": generation,
+        "threshold": threshold,
+        "fee": usd(fee),
+        "windowMilliseconds": window,
+        "locked": locked,
         "queued": 0 if locked else struct.unpack_from("<I", queue)[0],
     }
     for field, value in expected.items():
         need(document[field] == value, f"{field} does not follow from the records")
     age = (time.time_ns() - struct.unpack_from("<q", bytes.fromhex(proof["certificate"]["header"]), 136)[0]) // 10**9
     return (f"sealing key {public.hex()}" if public else "no sealing key") + f" at height {height}, {age} s ago"
+
 
 def main(chain, key):
     chain, key, document = bytes.fromhex(chain), bytes.fromhex(key), json.load(sys.stdin)
@@ -262,6 +326,7 @@ def main(chain, key):
     need(document["balances"]["USD"] == "%s%d.%06d" % ("-" * (cash < 0), abs(cash) // 10**6, abs(cash) % 10**6), "cash")
     inside = solvency(bytes.fromhex(document["account"]), cash, document["proof"])
     return f"account {document['account']}: {document['balances']['USD']} USD at height {height}{inside}"
+
 
 if __name__ == "__main__":
     print("proven:", main(*sys.argv[1:3]))

@@ -887,6 +887,9 @@ public struct CertificateDocument: Codable, Sendable {
   @Nullable public var receipt: ReceiptInclusionDocument?
   /// In place of `receipt`, if the `receipt`'s block has no certificate of its own.
   public var earlierReceipt: ReceiptInclusionDocument?
+  /// The certified successions that lead to `groupKey`, oldest first, without those up to the request's `Known-Group-Key`.
+  /// Absent if there are none.
+  public var successions: [HexText]?
   /// Present only in the response to a read, and not in a proof.
   public var consistency: ConsistencyText?
 }

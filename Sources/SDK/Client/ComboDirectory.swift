@@ -79,12 +79,10 @@ public struct ComboDirectory {
 
   /// A combo's legs never change and its number is never used again, so the proof can be of any age.
   private func verify(_ combo: InstrumentID, has legs: [ComboLeg]) async throws(CommandFailure) {
-    guard let groupKey = try await api.trustedPin(timeout: timeout)?.groupKey else { return }
+    guard let groupKey = try await api.trustedPin(timeout: timeout)?.key else { return }
     let name = RecordName(Self.combosTable, combo)
-    let records = try await api.certifiedRecords([name], timeout: timeout)
-    guard (try? records.verify(chain: terms.chain, groupKey: groupKey)) != nil,
-      records[name]?.decode(ComboRecord.self)?.legs == legs
-    else {
+    let records = try await api.provenRecords([name], under: groupKey, chain: terms.chain, timeout: timeout)
+    guard records?[name]?.decode(ComboRecord.self)?.legs == legs else {
       throw CommandFailure(
         .failed, "the node does not prove that the combo which it names has these legs", hint: "use another node")
     }

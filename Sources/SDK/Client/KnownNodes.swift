@@ -5,10 +5,10 @@ import Glibc
 public import Platform
 public import Primitives
 import Synchronization
-import Verifier
+public import Verifier
 
-/// `nodes/HOST:PORT` holds the chain ID that a URL served first, and `chains/CHAIN.json` is the trust file of that chain. So a
-/// second URL of a known network must show the known key.
+/// `nodes/HOST:PORT` holds the chain ID that a URL served first, and `chains/CHAIN.json` is the trust file of that chain, with
+/// the first key that was seen. So a second URL of a known network must show a key that follows from that one.
 ///
 /// A file appears whole and is never replaced. Of two writers the first one wins, and the second is compared with it.
 public struct KnownNodes: Sendable {
@@ -21,10 +21,7 @@ public struct KnownNodes: Sendable {
   public init(directory: String?) { self.directory = directory }
 
   /// `$XDG_DATA_HOME/novation/known`, or below `~/.local/share`.
-  public static var standard: KnownNodes {
-    let data = absolutePath(in: "XDG_DATA_HOME") ?? absolutePath(in: "HOME").map { $0 + "/.local/share" }
-    return KnownNodes(directory: data.map { $0 + "/novation/known" })
-  }
+  public static var standard: KnownNodes { KnownNodes(directory: KeyMemory.standard.directory) }
 
   /// Remembers the chain of a new node. Throws if the node has served another.
   public func admit(_ chain: Digest, at node: Endpoint) throws(CommandFailure) {
@@ -38,9 +35,9 @@ public struct KnownNodes: Sendable {
       hint: "the node may be an impostor; if validators whom you trust confirm the new chain, delete \(path)")
   }
 
-  /// The chain's remembered key, which is `offered` if it had none. Throws if the node offers another. A node that has only
-  /// begun to sync offers none.
-  public func groupKey(of chain: Digest, offered: PublicKey?, by node: Endpoint) throws(CommandFailure) -> PublicKey? {
+  /// The chain's remembered key, which starts at `offered` if it had none. A node that has only begun to sync offers none.
+  public func groupKey(of chain: Digest, offered: PublicKey?) throws(CommandFailure) -> TrustedKey? {
+    let memory = KeyMemory(directory: directory)
     let text = offered.map { TrustFile(chain: chain, groupKey: $0).text }
     guard let (path, bytes) = try firstContent(of: Self.name(of: chain), or: text) else {
       if offered != nil {
@@ -48,12 +45,17 @@ public struct KnownNodes: Sendable {
         Terminal.error.line(
           "warning: the group key cannot be remembered in \(place): set XDG_DATA_HOME, or pin the key")
       }
-      return offered
+      return offered.map { TrustedKey($0, memory: memory) }
     }
     guard let known = try? TrustFile(bytes), known.chain == chain else { throw Self.damaged(path) }
-    guard let offered, offered != known.groupKey else { return known.groupKey }
-    throw CommandFailure(
-      .failed, "\(node) shows the group key \(offered.hex), but this network's was \(known.groupKey.hex) before",
+    return known.key(memory: memory)
+  }
+
+  /// For a node whose key does not follow from the remembered one.
+  func refusal(of offered: PublicKey, by node: Endpoint, known: PublicKey, chain: Digest) -> CommandFailure {
+    let path = (directory ?? "") + "/" + Self.name(of: chain)
+    return CommandFailure(
+      .failed, "\(node) shows the group key \(offered.hex), but this network's was \(known.hex) before",
       hint: "the node may be an impostor; if validators whom you trust confirm the new key, delete \(path)")
   }
 
@@ -94,9 +96,5 @@ public struct KnownNodes: Sendable {
 
   private static func damaged(_ path: String) -> CommandFailure {
     CommandFailure(.failed, "\(path) is damaged", hint: "delete it, and the node's present answer is remembered")
-  }
-
-  private static func absolutePath(in variable: String) -> String? {
-    getenv(variable).map { String(cString: $0) }.flatMap { $0.hasPrefix("/") ? $0 : nil }
   }
 }

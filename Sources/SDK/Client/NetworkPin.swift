@@ -7,24 +7,23 @@ import Ledger
 public import Platform
 public import Primitives
 import Sodium
-import Verifier
+public import Verifier
 import Wire
 
 public struct NetworkPin: Sendable {
   public let chain: Digest?
-  public let groupKey: PublicKey?
+  /// It moves on with every succession, for all copies of the pin.
+  public let key: TrustedKey?
 
-  /// Nil if neither is known.
-  public init?(chain: Digest?, groupKey: PublicKey?) {
+  /// Nil if neither is known. `groupKey` is where trust starts, and may have been retired since.
+  public init?(chain: Digest?, groupKey: PublicKey?, memory: KeyMemory? = .standard) {
     guard chain != nil || groupKey != nil else { return nil }
-    self.chain = chain
-    self.groupKey = groupKey
+    self.init(chain: chain, key: groupKey.map { TrustedKey($0, memory: memory) })
   }
 
-  /// Nil without a group key.
-  fileprivate func verify(_ answer: [UInt8], chain: Digest) throws(ProofFault) -> ProofReport? {
-    guard let groupKey else { return nil }
-    return try ProofVerifier(chain: chain, groupKey: groupKey).verify(answer)
+  public init(chain: Digest?, key: TrustedKey?) {
+    self.chain = chain
+    self.key = key
   }
 
   static func require(_ served: Digest, toBe pinned: Digest) throws(CommandFailure) {
@@ -47,8 +46,8 @@ extension NodeAPI {
       document.underlyings.count != founding.underlyings.count
       || document.custody?.sources.count != founding.custody?.sources.count
     let name = RecordName(ClearingTable.amendments, SingletonKey())
-    guard hasAdditions, let key = pin.groupKey, let records = try? await certifiedRecords([name], timeout: timeout),
-      (try? records.verify(chain: genesis.chain, groupKey: key)) != nil
+    guard hasAdditions, let key = pin.key,
+      let records = try? await provenRecords([name], under: key, chain: genesis.chain, timeout: timeout)
     else { return (genesis, founding) }
     return (genesis, records[name]?.decode(MarketAmendments.self)?.terms(over: genesis.market) ?? founding)
   }
@@ -83,7 +82,7 @@ extension NodeAPI {
 
   /// A recent height. With a pinned or remembered group key it is one that the network has reached.
   public func height(timeout: Duration) async throws(CommandFailure) -> Height {
-    guard try await trustedPin(timeout: timeout)?.groupKey != nil else {
+    guard try await trustedPin(timeout: timeout)?.key != nil else {
       return try await progress(timeout: timeout).height
     }
     let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
@@ -92,7 +91,7 @@ extension NodeAPI {
 
   /// An account's open orders. With such a key each of them is proven, but the list may be incomplete.
   public func openOrders(of account: AccountID, timeout: Duration) async throws(CommandFailure) -> [OrderDocument] {
-    guard try await trustedPin(timeout: timeout)?.groupKey != nil else {
+    guard try await trustedPin(timeout: timeout)?.key != nil else {
       return try await self.account(account, timeout: timeout).orders
     }
     let chain: Digest = try await NetworkTerms.load(from: self, timeout: timeout).chain
@@ -117,15 +116,17 @@ extension NodeAPI {
   private func proven(
     _ path: RequestPath, _ kind: ProofReport.Kind, chain: Digest, timeout: Duration
   ) async throws(CommandFailure) -> ProofReport {
-    let answer = try await body(.get(Self.limited(path, timeout)), timeout)
-    let pin: NetworkPin? = try await trustedPin(timeout: timeout)
-    let report: ProofReport?
-    do throws(ProofFault) {
-      report = try pin?.verify(answer, chain: chain)
+    guard let key = try await trustedPin(timeout: timeout)?.key else { throw Self.unproven("no group key is known") }
+    let answer = try await proof(at: path, knowing: key, timeout: timeout)
+    let report: ProofReport
+    do {
+      report = try await checking(answer, under: key, refetchingAt: path, timeout: timeout) {
+        try ProofVerifier(chain: chain, trusting: key).verify($0)
+      }
     } catch {
-      throw Self.unproven(printable(error.description))
+      throw Self.unproven(printable(String(describing: error)))
     }
-    guard let report, report.kind == kind else { throw Self.unproven("it is not a \(kind)") }
+    guard report.kind == kind else { throw Self.unproven("it is not a \(kind)") }
     return report
   }
 

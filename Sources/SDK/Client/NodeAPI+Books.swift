@@ -5,7 +5,6 @@ public import ChainModel
 import ClearingModel
 public import Platform
 public import Primitives
-import Threshold
 import Verifier
 import Wire
 public import ZeroKnowledge
@@ -44,7 +43,7 @@ extension NodeAPI {
     _ number: BookID, atLeast: Height = 0, after: Height? = nil, timeout: Duration
   ) async throws(CommandFailure) -> BookState {
     var chain: Digest?
-    if pin?.groupKey != nil { chain = try await NetworkTerms.load(from: self, timeout: timeout).chain }
+    if pin?.key != nil { chain = try await NetworkTerms.load(from: self, timeout: timeout).chain }
     var (atLeast, after): (Height, Height?) = (atLeast, after)
     if atLeast == 0, after == nil { atLeast = try await head(timeout: timeout).height }
     // Only the book's record says which seats there are.
@@ -89,13 +88,14 @@ extension NodeAPI {
   private func values(
     of names: [RecordName], provenOn chain: Digest?, atLeast: Height, after: Height?, _ timeout: Duration
   ) async throws(CommandFailure) -> RecordValues {
-    guard let chain, let key: PublicKey = pin?.groupKey else {
+    guard let chain, let key: TrustedKey = pin?.key else {
       return try await records(names, atLeast: atLeast, after: after, timeout: timeout)
     }
-    let answer: CertifiedRecords = try await certifiedRecords(names, atLeast: atLeast, after: after, timeout: timeout)
-    guard answer.certificate.verify(chain: chain, groupKey: key),
-      answer.entries.allSatisfy({ $0.isProven(under: answer.stateRoot) }), let time: Timestamp = answer.time
-    else { throw Self.unprovenBook("the proof is invalid under the pinned group key") }
+    let answer: CertifiedRecords? = try await provenRecords(
+      names, under: key, chain: chain, atLeast: atLeast, after: after, timeout: timeout)
+    guard let answer, let time: Timestamp = answer.time else {
+      throw Self.unprovenBook("the proof is invalid under the pinned group key")
+    }
     guard time >= Clock.wall - ProvenSealingTerms.ageMax, answer.height >= atLeast else {
       throw Self.unprovenBook("the proof dates from \(ISO8601.format(time)), at height \(answer.height)")
     }

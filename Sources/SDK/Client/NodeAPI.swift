@@ -5,6 +5,7 @@ public import APIModel
 import ClearingModel
 public import Platform
 public import Primitives
+import Verifier
 import Wire
 
 public struct NodeAPI: Sendable {
@@ -18,7 +19,9 @@ public struct NodeAPI: Sendable {
   public var remembered: RememberedNetwork?
   /// Whether an outcome counts only with its proof, whatever a submission waits for.
   public var provesReceipts: Bool = false
-  /// How the caller turns that off, for hints.
+  /// Whether a proof brings all successions, so that others can verify it under any earlier key. Otherwise it has only the new ones.
+  public var wantsWholeProofs: Bool = false
+  /// How the caller turns verification off, for hints.
   public var proofOverride: String = "--no-proven"
   /// The time for the nonces and expiries of the requests that this signs.
   public var now: @Sendable () -> Timestamp = { Clock.wall }
@@ -103,15 +106,18 @@ public struct NodeAPI: Sendable {
     _ bytes: [UInt8], hash: Digest, wait: Wait, timeoutSeconds: Int64, isFirstAttempt: Bool = false
   ) async -> Submission {
     let wait: Wait = provesReceipts && wait == .final ? .proven : wait
-    let key: PublicKey?
+    let key: TrustedKey?
+    var knownKey: PublicKey?
     do {
       key = wait == .proven ? try await receiptKey(timeout: .seconds(timeoutSeconds)) : nil
+      if provesReceipts, !wantsWholeProofs { knownKey = try key?.newest() }
     } catch {
       let code = error.code == .unreachable ? "unreachable" : "unproven"
       return Self.unsent(hash, error, code: code, isFirstAttempt: isFirstAttempt)
     }
     let path = RequestPath("transactions").with("wait", wait.rawValue).with("timeout", String(timeoutSeconds))
-    let request = HTTPRequest.post(path.description, contentType: "application/octet-stream", body: bytes)
+    var request = HTTPRequest.post(path.description, contentType: "application/octet-stream", body: bytes)
+    request.knownKey = knownKey
     do {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
@@ -125,8 +131,12 @@ public struct NodeAPI: Sendable {
         return await submit(bytes, hash: hash, wait: .proven, timeoutSeconds: timeoutSeconds)
       }
       let result =
-        key.map { Self.verified(reply.body, of: bytes, hash: hash, under: $0) }
-        ?? Self.judge(receipt, received: reply.body)
+        if let key {
+          await verified(
+            reply.body, naming: receipt, of: bytes, hash: hash, under: key, timeout: .seconds(timeoutSeconds))
+        } else {
+          Self.judge(receipt, received: reply.body)
+        }
       return Self.doubting(result, of: bytes, hash: hash, isFirstAttempt: isFirstAttempt)
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
@@ -163,14 +173,18 @@ public struct NodeAPI: Sendable {
   }
 
   /// What the receipt's proof says in place of what the node says.
-  private static func verified(_ claimed: [UInt8], of bytes: [UInt8], hash: Digest, under key: PublicKey)
-    -> Submission
-  {
+  private func verified(
+    _ claimed: [UInt8], naming receipt: ReceiptDocument, of bytes: [UInt8], hash: Digest, under key: TrustedKey,
+    timeout: Duration
+  ) async -> Submission {
     do {
       let sent = try WireReader.decode(Transaction.self, from: bytes)
-      return judge(try ReceiptProof(claimed, chain: sent.chain, groupKey: key).receipt(answering: sent, hash: hash))
+      // A repeated client ID is answered with the receipt of another transaction.
+      let subject = Digest(hex: receipt.transaction) ?? hash
+      let proof = try await receiptProof(in: claimed, of: subject, chain: sent.chain, under: key, timeout: timeout)
+      return Self.judge(try proof.receipt(answering: sent, hash: hash))
     } catch {
-      return unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
+      return Self.unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
     }
   }
 

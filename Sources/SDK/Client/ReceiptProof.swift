@@ -19,8 +19,8 @@ struct ReceiptProof {
   private let signed: Transaction?
 
   /// Throws unless the group has signed this outcome, and it settles what became of its transaction.
-  init(_ answer: [UInt8], chain: Digest, groupKey: PublicKey) throws {
-    let report = try ProofVerifier(chain: chain, groupKey: groupKey).verify(answer)
+  init(_ answer: [UInt8], chain: Digest, key: TrustedKey) throws {
+    let report = try ProofVerifier(chain: chain, trusting: key).verify(answer)
     guard report.kind == .receipt else { throw NodeError("it is not a receipt") }
     claimed = try JSONText.read(ReceiptDocument.self, answer)
     proven = try report.values(as: ReceiptDocument.self)

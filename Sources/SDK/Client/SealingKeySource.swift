@@ -3,7 +3,7 @@
 import APIModel
 public import Platform
 public import Primitives
-import Verifier
+public import Verifier
 
 public struct SealingKeySource: Sendable {
   private static let pollInterval: Duration = .milliseconds(100)
@@ -13,11 +13,11 @@ public struct SealingKeySource: Sendable {
 
   let api: NodeAPI
   let chain: Digest
-  private let groupKey: PublicKey?
+  private let groupKey: TrustedKey?
 
   /// With a nil `groupKey` the node's word is taken for the group key. That is only for a node that the caller operates:
   /// any other could substitute a sealing key of its own, and read the orders.
-  public init(api: NodeAPI, chain: Digest, groupKey: PublicKey?) {
+  public init(api: NodeAPI, chain: Digest, groupKey: TrustedKey?) {
     self.api = api
     self.chain = chain
     self.groupKey = groupKey
@@ -61,14 +61,17 @@ public struct SealingKeySource: Sendable {
   private func provenKey(at path: RequestPath, timeout: Duration) async throws(CommandFailure) -> PublicKey? {
     // A proof needs a certificate, which a network without sealing may never make. So ask without one first.
     guard try Self.offersKey(try await api.read(SealingDocument.self, at: path, timeout: timeout)) else { return nil }
-    let answer = try await api.answer(SealingDocument.self, at: path.with("proof", "true"), timeout: timeout)
+    let path = path.with("proof", "true")
+    let answer = try NodeAnswer<SealingDocument>(await api.proof(at: path, knowing: groupKey, timeout: timeout))
     guard try Self.offersKey(answer.document) else { return nil }
     let claimed = answer.document.proof.flatMap { PublicKey(hex: $0.certificate.groupKey) }
-    do throws(ProofFault) {
-      let verifier: ProofVerifier = try ProofVerifier(chain: chain, groupKey: groupKey ?? claimed ?? .zero)
-      return try verifier.sealingTerms(in: answer.bytes, now: Clock.wall).key
+    let trusted = groupKey ?? TrustedKey(claimed ?? .zero)
+    do {
+      return try await api.checking(answer.bytes, under: trusted, refetchingAt: path, timeout: timeout) {
+        try ProofVerifier(chain: chain, trusting: trusted).sealingTerms(in: $0, now: Clock.wall).key
+      }
     } catch {
-      throw CommandFailure(.failed, "the sealing key is not proven: \(printable(error.description))")
+      throw CommandFailure(.failed, "the sealing key is not proven: \(printable(String(describing: error)))")
     }
   }
 

@@ -3,6 +3,7 @@ import Client
 public import NovationTypes
 import Platform
 import Primitives
+import Verifier
 
 /// A connection to one node.
 ///
@@ -35,6 +36,7 @@ public struct NodeClient: Sendable {
   let timeout: Duration
   let prices: PriceGuard
   let custodian: CustodianMemory = CustodianMemory()
+  private let successions: SuccessionWatch
 
   /// Connects and reads the network's terms.
   ///
@@ -42,7 +44,8 @@ public struct NodeClient: Sendable {
   ///   - address: Where the node is.
   ///   - chainID: The network that the node must belong to. By default it is the first that this user has seen at the URL.
   ///   - groupKey: The validators' key, from a source that you trust. It checks receipts and the sealing key. By default the
-  ///     receipts of a URL are checked under the first key that this user has seen for its network.
+  ///     receipts of a URL are checked under the first key that this user has seen for its network. Either key is only
+  ///     the start: the client follows its successions, and never accepts a retired key again.
   ///   - timeout: How long a call may take, with its retries: 1 to 300 seconds.
   public init(_ address: Address, chainID: String? = nil, groupKey: String? = nil, timeout: Duration = .seconds(30))
     async throws(NovationError)
@@ -61,6 +64,7 @@ public struct NodeClient: Sendable {
       throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.description)
     }
     prices = PriceGuard(api: api, terms: terms, timeout: timeout, override: "set the trader's allowsFarPrices")
+    successions = SuccessionWatch(api: api, chain: terms.chain)
   }
 
   /// The network's chain id, in hexadecimal.

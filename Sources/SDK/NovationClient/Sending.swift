@@ -8,7 +8,8 @@ import Primitives
 
 extension NodeClient {
   /// Sends a transaction and returns its receipt once it is final. With `withProof`, which is the default for a URL, it also
-  /// waits for the proof and verifies it. The proof is then in `Receipt.document`.
+  /// waits for the proof and verifies it. The proof is then in `Receipt.document`. To pass it on to others, give `withProof: true`,
+  /// which also keeps the successions that this client already knows.
   ///
   /// If the connection breaks or the node is busy, it sends the same bytes again until the timeout. They may have been sent
   /// before, so it throws `refused` only if the node shows that they never execute. Every other failure but `rejected` is
@@ -23,6 +24,7 @@ extension NodeClient {
     let isRemote = api.client.endpoint.socketPath == nil
     var api = api
     api.provesReceipts = isRemote && withProof != false
+    api.wantsWholeProofs = withProof == true
     api.proofOverride = "withProof: false"
     return (api, withProof ?? isRemote ? .proven : .final)
   }

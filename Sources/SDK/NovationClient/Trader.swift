@@ -94,7 +94,7 @@ public struct Trader: Sendable {
   public func submitSealed(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool? = nil
   ) async throws(NovationError) -> Receipt {
-    guard node.api.pin?.groupKey != nil || node.api.client.endpoint.socketPath.map(SocketListener.isLocalNode) == true
+    guard node.api.pin?.key != nil || node.api.client.endpoint.socketPath.map(SocketListener.isLocalNode) == true
     else {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
@@ -112,7 +112,7 @@ public struct Trader: Sendable {
     let submission: NodeAPI.Submission
     do throws(CommandFailure) {
       submission = try await request.submit(
-        through: SealingKeySource(api: api, chain: node.terms.chain, groupKey: node.api.pin?.groupKey),
+        through: SealingKeySource(api: api, chain: node.terms.chain, groupKey: node.api.pin?.key),
         signedBy: key.key,
         wait: wait, timeoutSeconds: node.timeout.components.seconds)
     } catch {

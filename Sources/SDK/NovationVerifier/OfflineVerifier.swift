@@ -4,7 +4,7 @@ import Platform
 import Primitives
 import Verifier
 
-/// Checks the proofs that nodes serve, without input or output and without trusting the node.
+/// Checks the proofs that nodes serve, without a connection and without trusting the node.
 ///
 ///     let verifier = try OfflineVerifier(chainID: chainID, groupKey: groupKey)
 ///     let fills = try verifier.receipt(of: hash, in: json).value.fills
@@ -12,6 +12,9 @@ import Verifier
 /// Each method takes the JSON of an API response with a proof, or of `novation query ... --proof --json`. It throws if the
 /// proof is invalid, is about something else, or contradicts a printed field. Ids, hashes and keys are hexadecimal,
 /// and an account can also be given by its address.
+///
+/// It follows the successions of the group key that a proof brings, and remembers them together with this user's other clients.
+/// It then refuses every proof under a retired key. It cannot know of a succession that none of them has seen.
 public struct OfflineVerifier: Sendable {
   private let verifier: ProofVerifier
 
@@ -24,7 +27,7 @@ public struct OfflineVerifier: Sendable {
       throw VerificationError(description: "the group key is not 64 hexadecimal digits")
     }
     do throws(ProofFault) {
-      verifier = try ProofVerifier(chain: chain, groupKey: key)
+      verifier = try ProofVerifier(chain: chain, trusting: TrustedKey(key, memory: .standard))
     } catch {
       throw VerificationError(description: error.description)
     }

@@ -14,6 +14,8 @@ struct CertifiedState {
   let stateRoot: Digest
   /// Validators of a vote list that was verified as well; nil without one.
   let voters: Int?
+  /// The key that has signed it; nil if only the votes are trusted.
+  let trustedKey: PublicKey?
   /// The document as it must be printed.
   let expected: JSONValue
 
@@ -59,10 +61,9 @@ struct CertifiedState {
     guard let printed = document["groupKey"]?.string, let printedKey = PublicKey(hex: printed) else {
       throw ProofFault("groupKey is not 64 hex digits")
     }
-    if let trusted = verifier.groupKey, printedKey != trusted {
-      throw ProofFault("the certificate is under the group key \(printedKey.hex), not under the trusted \(trusted.hex)")
-    }
-    guard verifier.groupKey != nil || votes != nil else {
+    let successions: [String]? = document["successions"]?.array?.map { $0.string ?? "" }
+    try verifier.key?.require(printedKey, after: successions ?? [], chain: chain)
+    guard verifier.key != nil || votes != nil else {
       throw ProofFault("the document has no votes: give --group-key to verify its signature")
     }
     guard certificate.verify(chain: chain, groupKey: printedKey) else {
@@ -70,6 +71,7 @@ struct CertifiedState {
     }
     self.header = header
     stateRoot = root
+    trustedKey = verifier.key == nil ? nil : printedKey
     voters = votes?.entries.count
     var expected = CertificateDocument(certificate, header: header, chain: chain, groupKey: printedKey)
     if let votes, let committee {
@@ -86,9 +88,11 @@ struct CertifiedState {
         members["certificate"] = nil
       }
     }
-    if verifier.groupKey == nil {
+    // They claim nothing by themselves. Those that this verifier needed have led it to the key.
+    members["successions"] = successions.map { .array($0.map(JSONValue.string)) }
+    if verifier.key == nil {
       // Whoever prints the document could have made a key of its own: the votes say nothing about it.
-      for name in ["groupKey", "signature", "message"] { members[name] = nil }
+      for name in ["groupKey", "signature", "message", "successions"] { members[name] = nil }
     }
     self.expected = .object(members)
   }

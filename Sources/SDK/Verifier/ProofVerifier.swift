@@ -1,9 +1,10 @@
 // Checks what `novation query ... --proof --json` printed offline: every printed field is either recomputed from bytes that
 // the group signed, or named as one that cannot be proven; one that differs makes the whole document refused.
 //
-// Trusted are a chain id and a group key. With the genesis of the chain as well, lists of single votes are checked
-// too, which no past holders of the group key can make (see docs/spec/cryptography/proofs.md).
+// Trusted are a chain id and a group key, which follows the successions that a proof brings. With the genesis of the chain as
+// well, lists of single votes are checked too (see docs/spec/cryptography/proofs.md).
 
+public import APIModel
 public import ChainModel
 import ClearingModel
 import Consensus
@@ -16,7 +17,13 @@ import Wire
 /// Why a document proves nothing, in a sentence.
 public struct ProofFault: Error, Equatable, CustomStringConvertible {
   public var description: String
-  init(_ text: String) { description = text }
+  /// Whether a later key has replaced the proof's. The same request to an up-to-date node gives a proof that counts.
+  public var isUnderRetiredKey: Bool
+
+  init(_ text: String, isUnderRetiredKey: Bool = false) {
+    description = text
+    self.isUnderRetiredKey = isUnderRetiredKey
+  }
 }
 
 /// What a document was found to prove.
@@ -40,6 +47,10 @@ public struct ProofReport: Codable, Sendable, Equatable {
   /// Consensus time of the block.
   public var timestamp: String
   public var groupKey: String?
+  /// When a node confirmed that the key is still in force. `novation verify` sets either this or `keyDoubt`.
+  public var keyConfirmedAt: String?
+  /// Why the key may have been replaced without the verifier's knowledge.
+  public var keyDoubt: String?
   /// Validators whose own votes were verified as well.
   public var voters: Int?
   /// Paths of the fields that were recomputed and found equal.
@@ -55,13 +66,14 @@ public struct ProofReport: Codable, Sendable, Equatable {
   var certifiedHeader: Header?
 
   private enum CodingKeys: String, CodingKey {
-    case kind, chainId, height, stateRoot, timestamp, groupKey, voters, proven, unproven, batch
+    case kind, chainId, height, stateRoot, timestamp, groupKey, keyConfirmedAt, keyDoubt, voters, proven, unproven,
+      batch
   }
 }
 
 public struct ProofVerifier: Sendable {
   let chain: Digest
-  let groupKey: PublicKey?
+  let key: TrustedKey?
   let genesis: Genesis?
 
   /// Largest document read.
@@ -69,12 +81,17 @@ public struct ProofVerifier: Sendable {
 
   /// `chain` is the chain id that the caller trusts. At least one of the others is needed; a genesis must be the chain's.
   public init(chain: Digest, groupKey: PublicKey?, genesis: Genesis? = nil) throws(ProofFault) {
+    try self.init(chain: chain, trusting: groupKey.map { TrustedKey($0) }, genesis: genesis)
+  }
+
+  /// The same with a key that others share.
+  public init(chain: Digest, trusting key: TrustedKey?, genesis: Genesis? = nil) throws(ProofFault) {
     if let genesis, genesis.chain != chain {
       throw ProofFault("the genesis file belongs to chain \(genesis.chain.hex), not \(chain.hex)")
     }
-    guard groupKey != nil || genesis != nil else { throw ProofFault("a trusted group key or genesis is required") }
+    guard key != nil || genesis != nil else { throw ProofFault("a trusted group key or genesis is required") }
     self.chain = chain
-    self.groupKey = groupKey
+    self.key = key
     self.genesis = genesis
   }
 
@@ -114,6 +131,27 @@ public struct ProofVerifier: Sendable {
   }
 
   // MARK: Certificates
+
+  /// Throws if the chain's latest certificate, from a node that the caller trusts, shows that others have taken over from
+  /// those whom this verifier trusts. A lost key names no successor, and neither do the votes of the founders.
+  public func requireSameSigners(as latest: CertificateDocument) throws(ProofFault) {
+    if let key {
+      guard let present = PublicKey(hex: latest.groupKey), try key.isKnown(present) else {
+        throw ProofFault(
+          """
+          the node's group key \(printable(latest.groupKey)) does not follow from the trusted \(try key.current().hex): \
+          confirm it out of band and pass it as --group-key
+          """)
+      }
+    } else if let genesis {
+      let header: Header = try CertifiedState.decode(["header": .string(latest.header)], "header", "header")
+      let founders = Committee(chain: chain, epoch: header.epoch, keys: genesis.committee.keys)
+      guard header.validatorSetHash == founders.setHash else {
+        throw ProofFault(
+          "the validators of the genesis have changed since, so their votes prove nothing: give --group-key")
+      }
+    }
+  }
 
   private func verifyCertificate(_ document: JSONValue) throws(ProofFault) -> ProofReport {
     let certified = try CertifiedState(document, verifier: self)
@@ -229,7 +267,7 @@ public struct ProofVerifier: Sendable {
     try comparison.compare(document, expected, at: "")
     return ProofReport(
       kind: kind, chainId: chain.hex, height: certified.header.height, stateRoot: certified.stateRoot.hex,
-      timestamp: ISO8601.format(certified.header.timestamp), groupKey: groupKey?.hex,
+      timestamp: ISO8601.format(certified.header.timestamp), groupKey: certified.trustedKey?.hex,
       voters: certified.voters, proven: comparison.proven, unproven: comparison.unproven + also,
       values: expected, certifiedHeader: certified.header)
   }
@@ -256,6 +294,8 @@ extension ProofReport {
     facts.add("state root", stateRoot)
     facts.add("time", timestamp)
     if let groupKey { facts.add("signed by", "the group \(groupKey)") }
+    if let keyConfirmedAt { facts.add("key in force", "yes, as the node confirmed at \(keyConfirmedAt)") }
+    if let keyDoubt { facts.add("key in force", .init("unknown: \(keyDoubt)", .yellow)) }
     if let voters { facts.add("votes", "\(voters) validators") }
     facts.add("chain id", chainId)
     facts.add("fields", printable(proven.joined(separator: " ")))

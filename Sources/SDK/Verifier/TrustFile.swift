@@ -1,4 +1,4 @@
-// A light client's pin as a JSON file, and how one run of `novation verify --trust` moves it (REKEY-3 of docs/spec/cryptography/threshold.md).
+// A light client's pin as a JSON file, and how one run of `novation verify --trust` moves it (REKEY-3 and REKEY-6 of docs/spec/cryptography/threshold.md).
 
 import APIModel
 import ChainModel
@@ -20,8 +20,8 @@ public struct TrustFile: Sendable {
     var timestamp: String
   }
 
-  /// The largest trust file, and the largest document of successions.
-  public static let bytesMax: Int = 4 << 20
+  /// The largest trust file, and the largest document of successions. Both grow with every succession.
+  public static let bytesMax: Int = ProofVerifier.bytesMax
 
   private var pin: KeyPin
   /// Lists of identity keys that may be the present committee. Untrusted until a certified header names one.
@@ -31,10 +31,24 @@ public struct TrustFile: Sendable {
 
   public var chain: Digest { pin.chain }
   public var groupKey: PublicKey { pin.groupKey }
-  /// False until a proof has shown who the validators are. Such a pin follows no succession.
+  /// False until a proof has shown who the validators are. Such a pin cannot follow the replacement of a lost key.
   public var hasCommittee: Bool { !pin.committee.keys.isEmpty }
   /// Whether the pin began with another key. The file does not record if a succession or the operator replaced that.
   public var hasRetiredKeys: Bool { !pin.retiredKeys.isEmpty }
+
+  public func hasRetired(_ key: PublicKey) -> Bool { pin.retiredKeys.contains(key) }
+
+  /// The pinned key, as the start for following certified successions. `adopt` brings the result back.
+  public func key(memory: KeyMemory?) -> TrustedKey {
+    TrustedKey(pin.groupKey, retired: pin.retiredKeys, memory: memory)
+  }
+
+  /// Moves the pin along the steps that `key` has taken from it. The pinned committee goes with the first of them.
+  public mutating func adopt(_ key: TrustedKey) throws(ProofFault) {
+    guard key.start == pin.groupKey, try key.current() != key.start else { return }
+    candidates.append(pin.committee.keys)
+    for next in key.followed { _ = pin.confirm(next) }
+  }
 
   /// A new pin, from values obtained out of band.
   public init(chain: Digest, groupKey: PublicKey) {
@@ -70,17 +84,16 @@ public struct TrustFile: Sendable {
         committee: pin.committee.keys.map(\.hex), height: pin.height, timestamp: ISO8601.format(pin.time))) + "\n"
   }
 
-  /// Takes a group key that was confirmed out of band.
-  public mutating func confirm(_ key: PublicKey) throws(ProofFault) {
+  /// Takes a group key that was confirmed out of band, and returns whether the pin has moved. A retired key changes nothing.
+  public mutating func confirm(_ key: PublicKey) -> Bool {
     candidates.append(pin.committee.keys)
-    if key != pin.groupKey { isKeyUnproven = true }
-    guard pin.confirm(key) else {
-      throw ProofFault("the group key \(key.hex) has been replaced by \(pin.groupKey.hex): omit --group-key")
-    }
+    guard key != pin.groupKey, pin.confirm(key) else { return false }
+    isKeyUnproven = true
+    return true
   }
 
   /// Follows the successions in what `novation query keys --json` printed. Those accepted before a fault stay accepted.
-  public mutating func follow(_ bytes: [UInt8], now: Timestamp) throws(ProofFault) {
+  public mutating func follow(_ bytes: [UInt8], now: Timestamp, memory: KeyMemory? = nil) throws(ProofFault) {
     let document: KeysDocument
     do throws(JSONFault) {
       document = try JSONText.read(KeysDocument.self, bytes)
@@ -93,18 +106,13 @@ public struct TrustFile: Sendable {
     candidates.append(try Self.committee(document.committee, of: "the successions"))
     var successions: [KeySuccession] = []
     for printed in document.successions { successions.append(try Self.succession(printed)) }
+    let certified: [String] = document.successions.compactMap(\.certified)
+    try follow(certified: certified, memory: memory)
+    for (succession, printed) in zip(successions, document.successions) where succession.oldKey == pin.groupKey {
+      try follow(lost: succession, committeeProof: printed.committeeProof, now: now)
+      try follow(certified: certified, memory: memory)
+    }
     do throws(SuccessionRefusal) {
-      // LINK-12: the pinned key may vouch for a committee that this file has missed.
-      for (succession, printed) in zip(successions, document.successions) where succession.oldKey == pin.groupKey {
-        var next: KeyPin = pin
-        if let bytes = printed.committeeProof.flatMap({ Hex.decode($0) }),
-          let proof = try? WireReader.decode(CommitteeProof.self, from: bytes)
-        {
-          next.catchUp(with: succession, by: proof, now: now)
-        }
-        try next.follow([succession], now: now, scheme: .ed25519)
-        pin = next
-      }
       try pin.follow(successions, now: now, scheme: .ed25519)
     } catch {
       throw ProofFault(explanation(of: error))
@@ -115,8 +123,12 @@ public struct TrustFile: Sendable {
   public mutating func verify(_ proof: [UInt8], with verifier: ProofVerifier, now: Timestamp) throws(ProofFault)
     -> ProofReport
   {
-    precondition(verifier.chain == pin.chain && verifier.groupKey == pin.groupKey, "the verifier must be this pin's")
-    let report: ProofReport = try verifier.verify(proof)
+    guard let key = verifier.key, verifier.chain == pin.chain, key.start == pin.groupKey else {
+      preconditionFailure("the verifier must be this pin's")
+    }
+    let verdict = Result { () throws(ProofFault) in try verifier.verify(proof) }
+    try adopt(key)
+    let report: ProofReport = try verdict.get()
     guard let header = report.certifiedHeader else { return report }
     guard !isKeyUnproven || header.height > pin.height else {
       throw ProofFault(
@@ -135,6 +147,32 @@ public struct TrustFile: Sendable {
       pin.refresh(committee: committee, height: header.height, time: min(header.timestamp, now))
     }
     return report
+  }
+
+  private mutating func follow(certified: [String], memory: KeyMemory?) throws(ProofFault) {
+    let key = key(memory: memory)
+    let outcome = Result { () throws(ProofFault) in try key.follow(printed: certified, chain: pin.chain) }
+    try adopt(key)
+    try outcome.get()
+  }
+
+  /// REKEY-3: a lost key can certify nothing, so the identity keys of the pinned committee sign for it.
+  private mutating func follow(lost succession: KeySuccession, committeeProof: String?, now: Timestamp)
+    throws(ProofFault)
+  {
+    var next: KeyPin = pin
+    // LINK-12: the pinned key may vouch for a committee that this file has missed.
+    if let bytes = committeeProof.flatMap({ Hex.decode($0) }),
+      let proof = try? WireReader.decode(CommitteeProof.self, from: bytes)
+    {
+      next.catchUp(with: succession, by: proof, now: now)
+    }
+    do throws(SuccessionRefusal) {
+      try next.follow([succession], now: now, scheme: .ed25519)
+    } catch {
+      throw ProofFault(explanation(of: error))
+    }
+    pin = next
   }
 
   private func explanation(of refusal: SuccessionRefusal) -> String {

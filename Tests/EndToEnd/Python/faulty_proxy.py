@@ -54,7 +54,7 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.server.authorization = self.headers["Authorization"]
         if not self.path.startswith("/v1/stream"):
-            return self.relay(self.server.node.get(self.path))
+            return self.relay(self.server.node.get(self.path, headers=self.known_key()))
         self.server.streams += 1
         headers = {"Last-Event-ID": self.headers.get("Last-Event-ID", "")} if self.server.forwards_cursor else {}
         with (
@@ -75,13 +75,17 @@ class Handler(BaseHTTPRequestHandler):
             self.server.transactions.append(body)
             fault = self.server.faults.pop(0) if self.server.faults else None
         if fault is None or fault.forwards:
-            reply = self.server.node.post(self.path, content=body, headers={"Content-Type": "application/octet-stream"})
+            headers = {"Content-Type": "application/octet-stream", **self.known_key()}
+            reply = self.server.node.post(self.path, content=body, headers=headers)
             if fault is None:
                 return self.relay(reply)
         if fault.code:
             self.answer(fault.status, json.dumps({"error": {"code": fault.code, "message": "no", "hint": ""}}).encode())
         elif fault.status:
             self.answer(fault.status, b'{"error": {"code": "gateway", "message": "no"}}')
+
+    def known_key(self) -> dict[str, str]:
+        return {name: value for name, value in self.headers.items() if name.lower() == "known-group-key"}
 
     def relay(self, reply: httpx.Response) -> None:
         edit = self.server.edits.get(self.path.partition("?")[0])

@@ -15,7 +15,7 @@ package struct PinOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      The network's group key, against which the node's answers are checked before signing. With --node or --sealed, \
+      A group key of the network, against which the node's answers are checked before signing. With --node or --sealed, \
       \(variable) sets the default. (default: the first key that the remote node has shown)
       """, valueName: "key"), transform: IDArgument.read)
   package var groupKey: String?
@@ -44,6 +44,7 @@ package struct PinOptions: ParsableArguments {
     api.releaseCheck = node.api.releaseCheck
     guard node.socket == nil else { return api }
     api.provesReceipts = proven != false
+    api.wantsWholeProofs = proven == true
     api.remembered = Self.remembered
     return api
   }
@@ -52,7 +53,7 @@ package struct PinOptions: ParsableArguments {
     if let trust {
       do {
         let file: TrustFile = try StoredPin.read(trust)
-        return NetworkPin(chain: file.chain, groupKey: file.groupKey)
+        return NetworkPin(chain: file.chain, key: file.key(memory: .standard))
       } catch {
         throw CommandFailure(.failed, "\(error)", hint: "`novation verify --trust` creates a trust file")
       }

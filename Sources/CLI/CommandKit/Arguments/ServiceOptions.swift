@@ -60,7 +60,7 @@ extension NodePool {
   package convenience init(_ name: String, _ first: NodeAPI, fallbacks: [NodeArgument], caFile: String?) throws {
     let others = try fallbacks.map { fallback in
       var api = NodeAPI(client: try fallback.api(caFile: caFile).client, pin: first.pin)
-      api.provesReceipts = first.pin?.groupKey != nil && fallback.endpoint.socketPath == nil
+      api.provesReceipts = first.pin?.key != nil && fallback.endpoint.socketPath == nil
       return api
     }
     self.init(name, first, fallbacks: others)

@@ -118,7 +118,7 @@ package struct SealOptions: ParsableArguments {
           \(PinOptions.variable)
           """)
     }
-    return SealingKeySource(api: api, chain: chain, groupKey: api.pin?.groupKey)
+    return SealingKeySource(api: api, chain: chain, groupKey: api.pin?.key)
   }
 
   /// For rejections that concern the envelope, but whose usual hint is about an order.

@@ -221,12 +221,11 @@ extension QueryArguments {
   ) async throws -> NodeAnswer<AccountDocument> {
     let id = try KeyLocator(socket: socket.socket).account(name)
     let path: RequestPath = RequestPath("accounts", id.hex).with("instrument", instrument)
-    let answer = try await read(AccountDocument.self, at: filter?.narrow(path) ?? path)
-    if proof.isWanted {
-      try await PinOptions.parse([]).api(socket).requireProof(
-        of: answer, account: id, timeout: timeout.timeout.duration)
-    }
-    return answer
+    let narrowed: RequestPath = filter?.narrow(path) ?? path
+    let answer = try await read(AccountDocument.self, at: narrowed)
+    guard proof.isWanted else { return answer }
+    return try await PinOptions.parse([]).api(socket, proven: true).provenAccount(
+      answer, of: id, at: narrowed, timeout: timeout.timeout.duration)
   }
 
   func printOrders(of name: String, instrument: String?, filter: InstrumentFilterOptions) async throws {

@@ -30,8 +30,8 @@ struct SwapTerms {
   func prove(_ hash: Digest, of owner: AccountID, api: NodeAPI, timeout: Duration) async throws -> Proven {
     let chain = try await NetworkTerms.load(from: api, timeout: timeout).chain
     let name = RecordName.swapLocks(of: owner)
-    let records = try await api.certifiedRecords([name, .totals], timeout: timeout)
-    guard let key = api.pin?.groupKey, (try? records.verify(chain: chain, groupKey: key)) != nil,
+    guard let key = api.pin?.key,
+      let records = try await api.provenRecords([name, .totals], under: key, chain: chain, timeout: timeout),
       let entry = records[name], let time = records.time
     else { throw refusal("the node's proof is invalid under this group key") }
     guard time >= Clock.wall - Self.proofAgeMax else {

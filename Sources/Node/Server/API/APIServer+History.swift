@@ -101,7 +101,11 @@ extension APIServer {
       leader: Int(proposal.header.leader), leaderBy: LeaderChoice(isElected: proposal.header.isCandidate),
       transactions: stored.transactions.map(\.hex),
       consistency: options.consistency.rawValue)
-    if options.wantsProof { document.proof = try await offLoop { try await blockProof(height) } }
+    if options.wantsProof {
+      var proof = try await offLoop { try await blockProof(height) }
+      proof.certificate = try await withSuccessions(proof.certificate)
+      document.proof = proof
+    }
     return APIResponse.json(document)
   }
 
@@ -133,7 +137,7 @@ extension APIServer {
           "the transaction is final in block \(height), but this node has no certificate that proves its outcome",
           hint: "Retry in a moment, use another node, or omit the proof to see its receipt.")
       }
-      document.attach(proof)
+      document.attach(try await withSuccessions(proof))
     }
     document.consistency = options.consistency.rawValue
     return APIResponse.json(document)
@@ -170,8 +174,8 @@ extension APIServer {
   func certificate(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let withVotes = try request.uri.queryParameters.flag("votes")
     let options = try options(request)
-    func respond(_ stored: StoredCertificate) throws -> Response {
-      var document = try certificateDocument(stored, withVotes: withVotes)
+    func respond(_ stored: StoredCertificate) async throws -> Response {
+      var document = try await withSuccessions(certificateDocument(stored, withVotes: withVotes))
       document.consistency = options.consistency.rawValue
       return APIResponse.json(document)
     }
@@ -179,7 +183,7 @@ extension APIServer {
       try await reachLedger(options)
       try await awaitPresentKey(above: try host.store.latestCertificate()?.height ?? 0)
       guard let stored = try host.store.latestCertificate() else { throw missing("a certificate") }
-      return try respond(stored)
+      return try await respond(stored)
     }
     var height = try await height(context, options)
     // PROOF-5: a retired key's certificate is a record of the past, and proves nothing.
@@ -195,7 +199,7 @@ extension APIServer {
     guard let stored = try host.store.certificate(covering: height) else {
       throw missing("a certificate for height \(height)")
     }
-    return try respond(stored)
+    return try await respond(stored)
   }
 
   /// `startOfPresentKey`, once the ledger has that key's first certificate.

@@ -244,7 +244,7 @@ extension APIServer {
   private func respond(_ document: ReceiptDocument, wait: Wait) async throws -> JSONReply {
     var document = document
     if wait == .proven, let height = document.height, let index = document.index {
-      document.attach(try await receiptProof(height, Int(index)))
+      if let proof = try await receiptProof(height, Int(index)) { document.attach(try await withSuccessions(proof)) }
     } else if document.status == "rejected", document.sealed == nil,
       [RejectionCode.nonceUsed, .expired].contains(where: { $0.name == document.error?.code })
     {

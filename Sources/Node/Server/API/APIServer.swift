@@ -32,6 +32,7 @@ struct APIServer: Sendable {
   let catalog: InstrumentCatalog
   let explainer: ReceiptExplainer = ReceiptExplainer()
   let haltedProofs: HaltedProofs = HaltedProofs()
+  let successions: SuccessionCache = SuccessionCache()
   let encoder: StreamEncoder
   let broadcaster: StreamBroadcaster
   let waitingListeners: WaitingListeners
@@ -39,6 +40,8 @@ struct APIServer: Sendable {
   let remoteClients: RemoteClients?
   /// Set in the trading listener's copy, whose responses leave out what concerns only operators.
   var isPublic: Bool = false
+  /// Set in a request's copy: the newest group key that its client knows.
+  var knownKey: PublicKey?
 
   /// The `Server` field of responses.
   static let name: String = "novation"

@@ -225,7 +225,7 @@ extension APIServer {
     var proven = document
     proven.proof = ProofDocument(
       records: proofs.items.map(\.document), solvency: proofs.solvency, stateRoot: proofs.stateRoot.hex,
-      certificate: certificate)
+      certificate: try await withSuccessions(certificate))
     proven.proof?.totals = proofs.totals?.document
     return APIResponse.json(proven)
   }

@@ -1,7 +1,9 @@
 // What a route is, and which listeners serve it. The routes themselves are in Routes.swift.
 
+import APIModel
 import HTTPTypes
 import Hummingbird
+import Primitives
 
 struct Route: Sendable {
   /// Who can reach a route. This is a security boundary.
@@ -34,11 +36,17 @@ struct Route: Sendable {
 
   /// What a handler is given.
   struct Call: Sendable {
+    private static let knownKeyField: HTTPField.Name? = HTTPField.Name(KnownKeyHeader.name)
+
     let listener: Listener
     let request: Request
     let context: BasicRequestContext
 
-    var api: APIServer { listener.api }
+    var api: APIServer {
+      var api = listener.api
+      api.knownKey = Self.knownKeyField.flatMap { request.headers[$0] }.flatMap { PublicKey(hex: $0) }
+      return api
+    }
   }
 
   let method: HTTPRequest.Method

@@ -14,6 +14,7 @@ import APIModel
 import NIOCore
 import NIOHTTP1
 import NIOHTTPCompression
+import Primitives
 import Synchronization
 
 /// A static executable must call `Hardening.apply()` before it connects to a host name.
@@ -168,6 +169,7 @@ public final class HTTPClient: Sendable {
     head.headers.add(contentsOf: headers)
     if request.method == .post { head.headers.add(name: "Content-Length", value: String(request.body.count)) }
     if let type = request.contentType { head.headers.add(name: "Content-Type", value: type) }
+    if let key = request.knownKey { head.headers.add(name: KnownKeyHeader.name, value: key.hex) }
     return head
   }
 

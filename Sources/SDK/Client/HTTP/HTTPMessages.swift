@@ -12,6 +12,8 @@ public struct HTTPRequest: Sendable {
   public var target: String
   public var contentType: String?
   public var body: [UInt8]
+  /// Sent as `KnownKeyHeader`.
+  public var knownKey: PublicKey?
 
   public static func get(_ target: String) -> HTTPRequest {
     HTTPRequest(method: .get, target: target, contentType: nil, body: [])

@@ -13,7 +13,7 @@ extension NodeAPI {
 
   /// The present custodian's key. With a pinned or remembered group key it is proven.
   public func custodian(timeout: Duration) async throws(CommandFailure) -> PublicKey {
-    guard let pin = try await trustedPin(timeout: timeout), let groupKey = pin.groupKey else {
+    guard let pin = try await trustedPin(timeout: timeout), let groupKey = pin.key else {
       let document = try await read(GenesisDocument.self, at: RequestPath("genesis"), timeout: timeout)
       guard let key = PublicKey(hex: document.custodian) else {
         throw Self.failure(.malformed("/v1/genesis lacks custodian"))
@@ -23,11 +23,11 @@ extension NodeAPI {
     let (genesis, _) = try await terms(under: pin, timeout: timeout)
     let name = RecordName(ClearingTable.amendments, SingletonKey())
     let height = try await head(timeout: timeout).height
-    let records = try await certifiedRecords([name, .totals], atLeast: height, timeout: timeout)
+    let records = try await provenRecords(
+      [name, .totals], under: groupKey, chain: genesis.chain, atLeast: height, timeout: timeout)
     // A network that has never been amended has no such record, and the proof shows that too.
-    let amendments = records[name]?.value == nil ? MarketAmendments() : records[name]?.decode(MarketAmendments.self)
-    guard (try? records.verify(chain: genesis.chain, groupKey: groupKey)) != nil,
-      let time = records.time, time >= Clock.wall - Self.custodianAgeMax,
+    let amendments = records?[name]?.value == nil ? MarketAmendments() : records?[name]?.decode(MarketAmendments.self)
+    guard let time = records?.time, time >= Clock.wall - Self.custodianAgeMax,
       let terms = amendments?.terms(over: genesis.market)
     else {
       throw CommandFailure(

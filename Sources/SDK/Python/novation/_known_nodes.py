@@ -1,8 +1,8 @@
 """The files in which a user's clients remember the networks that they have met (docs/spec/market/order-entry.md).
 
 The command and the Swift library share them. `nodes/HOST:PORT` holds the chain ID that a URL served first, and
-`chains/CHAIN.json` is the trust file of that chain. A file appears whole and is never replaced. Of two writers the
-first one wins, and the second is compared with it.
+`chains/CHAIN.json` is the trust file of that chain, with the first key that was seen. A file appears whole and is never
+replaced. Of two writers the first one wins, and the second is compared with it.
 """
 
 import json
@@ -14,9 +14,10 @@ from pathlib import Path
 import httpx
 
 from ._errors import ReadError, advise
+from ._key_memory import known_folder
 from ._wire import hex32
 
-_FILE_BYTES_MAX: int = 4 << 20
+_FILE_BYTES_MAX: int = 64 << 20
 _IMPOSTOR: str = "the node may be an impostor; if validators whom you trust confirm the new"
 
 
@@ -24,9 +25,7 @@ class KnownNodes:
     """In `$XDG_DATA_HOME/novation/known`, or below `~/.local/share`."""
 
     def __init__(self) -> None:
-        data, home = os.environ.get("XDG_DATA_HOME", ""), os.environ.get("HOME", "")
-        base = Path(data) if os.path.isabs(data) else Path(home, ".local/share") if os.path.isabs(home) else None
-        self._folder: Path | None = base / "novation/known" if base else None
+        self._folder: Path | None = known_folder()
 
     def admit(self, chain_id: str, url: str) -> None:
         """Remembers the chain of a new node. Raises `ReadError` if the node has served another."""
@@ -42,11 +41,8 @@ class KnownNodes:
             change = f"{url} serves the chain {chain_id}, but it served {known} before"
             raise ReadError(f"{change}: {_IMPOSTOR} chain, delete {path}", "wrongChain")
 
-    def group_key(self, chain_id: str, offered: str | None, url: str) -> str | None:
-        """The chain's remembered key, which is `offered` if it had none. Raises `ReadError` if that is another.
-
-        A node that has only begun to sync offers none.
-        """
+    def group_key(self, chain_id: str, offered: str | None) -> str | None:
+        """The key where trust in the chain starts: `offered`, if it had none. A new node offers none."""
         found = self._first_content(f"chains/{chain_id}.json", offered and _trust_file(chain_id, offered))
         if found is None:
             if offered:
@@ -61,10 +57,12 @@ class KnownNodes:
             raise _damaged(path) from None
         if chain != chain_id:
             raise _damaged(path)
-        if offered not in (None, known):
-            change = f"{url} shows the group key {offered}, but this network's was {known} before"
-            raise ReadError(f"{change}: {_IMPOSTOR} key, delete {path}", "wrongKey")
         return known
+
+    def refusal(self, chain_id: str, offered: str, known: str, url: str) -> ReadError:
+        """For a node whose key does not follow from the remembered one."""
+        change = f"{url} shows the group key {offered}, but this network's was {known} before"
+        return ReadError(f"{change}: {_IMPOSTOR} key, delete {self._folder}/chains/{chain_id}.json", "wrongKey")
 
     def _first_content(self, name: str, text: str | None) -> tuple[Path, bytes] | None:
         """The file's content, after `text` was written to it if it was missing. None if there still is no file."""

@@ -10,6 +10,7 @@ from ._pin import Pin
 from ._proven_receipts import answered, may_be_of_copy
 from ._transaction import Transaction
 from ._trees import require
+from ._trusted_key import RetiredKey
 
 # By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
 _TURNED_AWAY: frozenset[int] = frozenset({301, 307, 308, 401, 407, 413, 429})
@@ -24,6 +25,8 @@ class Sender:
 
     async def send(self, transaction: Transaction, *, proof: bool | None, is_new: bool) -> Receipt:
         """`is_new`: nobody else has had these bytes, so only this call's attempts can execute them."""
+        # Whoever asks for the proof may pass it on, so it keeps the successions that this client knows.
+        whole = proof is True
         try:
             proof = await self._pin.needs_proof(proof)
         except ReadError as error:
@@ -32,7 +35,7 @@ class Sender:
         may_execute = not is_new
         async for node in attempts:
             try:
-                receipt = await self._attempt(node, transaction, proof, attempts.patience)
+                receipt = await self._attempt(node, transaction, proof, whole, attempts.patience)
                 is_doubtful = may_execute and may_be_of_copy(receipt)
                 if is_doubtful and receipt.document["error"].get("neverExecutes") != transaction.hash:
                     message = f"{node.name}: a copy was rejected as {receipt.rejection}"
@@ -56,11 +59,16 @@ class Sender:
         last = attempts.last_failure
         raise Unknown(last.message, transaction) if may_execute else NotSent(last.message, last.code)
 
-    async def _attempt(self, node: Node, transaction: Transaction, proof: bool, seconds: int) -> Receipt:
+    async def _attempt(self, node: Node, transaction: Transaction, proof: bool, whole: bool, seconds: int) -> Receipt:
         await self._pool.check_chain(node, seconds + 1)
         query = {"wait": "proven" if proof else "final", "timeout": str(seconds)}
+        request = Request("/v1/transactions", query, transaction.data)
+        try:
+            request = self._pin.shortened(request) if proof and not whole else request
+        except ProofError as error:
+            raise Failure(str(error), "badFile", is_temporary=False, is_unsent=True) from None
         # The node should be the one to say that time is up: it knows more than a closed connection does.
-        body = await node.fetch(Request("/v1/transactions", query, transaction.data), seconds + 1)
+        body = await node.fetch(request, seconds + 1)
         try:
             with malformed_as(ReadError, "the receipt"):
                 receipt = Receipt.read(parse(body))
@@ -73,6 +81,9 @@ class Sender:
                 if proof and self._pin.verifier:
                     return answered(receipt, transaction, self._pin.verifier)
                 return receipt
+        except RetiredKey as error:
+            # The same bytes execute at most once, and get their receipt again under the node's present key.
+            raise Failure(f"{node.name}: {error}", "badResponse", is_temporary=True) from None
         except (ReadError, ProofError) as error:
             raise Failure(f"{node.name}: {error}", "badResponse", is_temporary=False) from None
 

@@ -95,7 +95,8 @@ class Session:
         if verifier is None or not self._pin.is_given:
             raise InvalidInput("sealing needs the client's group_key: without it, a node could read the orders")
 
-        def read(document: Document) -> bytes | None:
+        def read(reply: bytes) -> bytes | None:
+            document = parse(reply)
             return verifier.sealing_key(document) if document["key"] else None
 
         # An election can outlast a linearizable read, and the proof limits the key's age without one.
@@ -105,7 +106,8 @@ class Session:
             reason = await self._read("/v1/sealing", local, lambda document: document["reason"])
             if reason not in (None, "generating"):
                 raise ReadError(f"the network does not take sealed orders: {reason}", "sealingUnavailable")
-            key = None if reason else await self._read("/v1/sealing", {**local, "proof": True}, read)
+            proof = self._pin.shortened(Request("/v1/sealing", query_of({**local, "proof": True})))
+            key = None if reason else await self._fetch(proof, read)
             if key and key not in used:
                 return key
             if time.monotonic() >= deadline:
@@ -192,8 +194,9 @@ class Session:
 
     async def _fetch(self, request: Request, read: Callable[[bytes], T]) -> T:
         async def ask(node: Node, seconds: float) -> T:
-            return read(await node.fetch(request, seconds))
+            return await self._pin.checked(await node.fetch(request, seconds), read, node, request, seconds)
 
+        await self._pin.watch()
         return await Attempts(self._pool).read(ask, is_prunable=bool(_PRUNABLE.match(request.path)))
 
     async def _read_sources(self) -> None:

@@ -1,20 +1,21 @@
 """Offline verification of docs/spec/cryptography/proofs.md. Nothing here uses the network."""
 
 import struct
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Generic, TypeVar
 
 from nacl.bindings import crypto_core_ed25519_is_valid_point
-from nacl.exceptions import BadSignatureError
-from nacl.signing import VerifyKey
 
 from . import _records
 from ._address import account_bytes, address
 from ._documents import Document, Holdings, Receipt
 from ._errors import ProofError, malformed_as
 from ._names import Names
+from ._succession import is_certified
 from ._trees import check_liability, check_outcome, check_record, require
+from ._trusted_key import OtherKey, TrustedKey
 from ._wire import DOLLARS, EPOCH, Reader, counted, from_units, hex32, sized, tagged
 
 T = TypeVar("T")
@@ -66,11 +67,22 @@ class Verifier:
     """Checks a node's proofs. Get the chain ID and the group key from a source other than that node.
 
     Each method raises `ProofError` if the proof fails, or if the document differs from it in a returned field.
+    It follows the successions of the group key that a proof brings, and remembers them together with this user's other
+    clients. It then refuses every proof under a retired key. It cannot know of a succession that none of them has seen.
     """
 
     def __init__(self, chain_id: str, group_key: str) -> None:
         self._chain: bytes = hex32(chain_id, "chain_id")
-        self._key: VerifyKey = VerifyKey(hex32(group_key, "group_key"))
+        self._key: TrustedKey = TrustedKey(hex32(group_key, "group_key"))
+
+    @property
+    def group_key(self) -> str:
+        """The newest known group key."""
+        return self._key.current.hex()
+
+    def follow(self, successions: Sequence[str]) -> None:
+        """Follows the `successions` of a certificate, such as the latest one of a node that you trust."""
+        self._key.follow(successions, self._chain)
 
     def receipt(self, document: Document, transaction: str) -> Proven[Receipt]:
         """The outcome of the transaction with this hash. It can be a rejection."""
@@ -163,13 +175,14 @@ class Verifier:
         return Reader(statement).integer("16xQ"), value
 
     def _check_signature(self, statement: bytes, signature: bytes) -> None:
-        try:
-            self._key.verify(tagged("novation/final64/v1", self._chain + statement), signature)
-        except BadSignatureError:
-            raise ProofError("the certificate is not signed by this group key for this chain") from None
+        if not is_certified(self._chain, self._key.current, statement, signature):
+            message = "the certificate is not signed by this group key for this chain"
+            raise OtherKey(message, Reader(statement).integer("16xQ"))
 
     def _certificate(self, certificate: Document) -> _CertifiedBlock:
         header, root = bytes.fromhex(certificate["header"]), hex32(certificate["stateRoot"], "stateRoot")
+        signer = hex32(certificate["groupKey"], "groupKey")
+        self._key.require(signer, certificate.get("successions") or [], self._chain)
         self._check_signature(header[:24] + self._hash(header) + root, bytes.fromhex(certificate["signature"]))
         return _CertifiedBlock(header, root)
 

@@ -5,6 +5,7 @@ import Foundation
 import Platform
 import Primitives
 import Testing
+import Verifier
 
 @Suite final class KnownNodesTests: Sendable {
   private let directory: String = "/tmp/novation-known-\(UUID().uuidString)"
@@ -32,21 +33,20 @@ import Testing
   }
 
   @Test func aNodeThatShowsNoKeyGetsTheRememberedOne() throws {
-    let (node, key) = (try Endpoint(url: "https://node.example.org"), PublicKey(words: (7, 0, 0, 0)))
-    #expect(try known.groupKey(of: first, offered: nil, by: node) == nil)
-    #expect(try known.groupKey(of: first, offered: key, by: node) == key)
-    #expect(try known.groupKey(of: first, offered: nil, by: node) == key)
+    let key = PublicKey(words: (7, 0, 0, 0))
+    #expect(try known.groupKey(of: first, offered: nil) == nil)
+    #expect(try known.groupKey(of: first, offered: key)?.start == key)
+    #expect(try known.groupKey(of: first, offered: nil)?.start == key)
   }
 
   @Test func ofConcurrentWritersWithDifferentKeysOneWins() async throws {
-    let node = try Endpoint(url: "https://node.example.org")
-    let accepted = await withTaskGroup(of: PublicKey?.self) { tasks in
+    let trusted = await withTaskGroup(of: PublicKey?.self) { tasks in
       for number in UInt64(1)...8 {
-        tasks.addTask { [self] in try? known.groupKey(of: first, offered: PublicKey(words: (number, 0, 0, 0)), by: node)
-        }
+        tasks.addTask { [self] in try? known.groupKey(of: first, offered: PublicKey(words: (number, 0, 0, 0)))?.start }
       }
-      return await tasks.reduce(into: [PublicKey]()) { keys, key in if let key { keys.append(key) } }
+      return await tasks.reduce(into: Set<PublicKey?>()) { keys, key in keys.insert(key) }
     }
-    #expect(try accepted == [known.groupKey(of: first, offered: nil, by: node)])
+    let remembered = try #require(try known.groupKey(of: first, offered: nil))
+    #expect(trusted == [remembered.start])
   }
 }

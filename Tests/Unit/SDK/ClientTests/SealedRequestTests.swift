@@ -16,6 +16,7 @@ import Sodium
 import Synchronization
 import TestSupport
 import Testing
+import Verifier
 import Threshold
 import Wire
 
@@ -49,7 +50,7 @@ private final class ScriptedNode: Sendable {
     let server = try await TestServer { [self] in $0.method == "GET" ? sealing() : receipt(for: $0.body) }
     defer { withExtendedLifetime(server) {} }
     let source = SealingKeySource(
-      api: NodeAPI(socket: server.socket), chain: fixture.genesis.chain, groupKey: fixture.group.publicKey)
+      api: NodeAPI(socket: server.socket), chain: fixture.genesis.chain, groupKey: TrustedKey(fixture.group.publicKey))
     return try await SealedRequest([.cancel(.all)]).submit(
       through: source, signedBy: fixture.keys[0], wait: .final, timeoutSeconds: timeoutSeconds)
   }
