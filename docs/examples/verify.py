@@ -84,22 +84,44 @@ def record(root, table, key, value, path):
     need(at == root, "the record is not under the certified state root")
 
 
-def ancestry(c, headers, chain, key):
-    """(the lowest header, the state roots that are named by height). Each header on the way to the certificate names the one before."""
+def climb(at, place, width, path):
+    """The top of a tree of `width` leaves in which `at` has this place; None if the path does not fit."""
+    path = list(map(bytes.fromhex, path))
+    if not 0 <= place < width or any(len(sibling) != 32 for sibling in path):
+        return None
+    while width > 1:
+        if place ^ 1 < width:
+            if not path:
+                return None
+            at = node(1, path.pop(0), at) if place & 1 else node(1, at, path.pop(0))
+        place, width = place // 2, (width + 1) // 2
+    return None if path else at
+
+
+def ancestry(c, proof, chain, key):
+    """(the lowest header, the state roots that are named by height). Each header names the one before it as its parent.
+    With `history`, the certified header has the last of the others under its history root instead."""
     height, root = certificate(c, chain, key)
-    header, roots = None, {height: root}
-    for parent in map(bytes.fromhex, reversed(headers + [c["header"]])):
-        need(
-            not header or tagged(b"novation/header/v1", chain, parent) == header[24:56],
-            "a header that is not the next one's parent",
-        )
-        header = parent
+    header, history = bytes.fromhex(c["header"]), proof.get("history")
+    roots = {height: root, struct.unpack("<Q", header[96:104])[0]: header[104:136]}
+    for earlier in map(bytes.fromhex, reversed(proof.get("headers", []))):
+        name = tagged(b"novation/header/v1", chain, earlier)
+        if history:
+            count, depth = history["blocks"], height - struct.unpack("<Q", earlier[16:24])[0]
+            top = count < 2**64 and climb(node(0, name, bytes(32)), count - depth, count, history["path"])
+            need(
+                top and node(2, top, struct.pack(">Q24x", count)) == header[-34:-2],
+                "a header that is not in the history",
+            )
+        else:
+            need(name == header[24:56], "a header that is not the next one's parent")
+        header, history = earlier, None
         roots[struct.unpack("<Q", header[96:104])[0]] = header[104:136]
     return header, roots
 
 
 def block(document, chain, key):
-    header, roots = ancestry(document["proof"]["certificate"], document["proof"]["headers"], chain, key)
+    header, roots = ancestry(document["proof"]["certificate"], document["proof"], chain, key)
     height, name = struct.unpack("<Q", header[16:24])[0], tagged(b"novation/header/v1", chain, header).hex()
     need((height, name) == (document["height"], document["hash"]), "another block")
     need(height not in roots or roots[height].hex() == document["stateRoot"], "another state")
@@ -156,7 +178,7 @@ def envelope(outcome):
 def receipt(document, chain, key):
     proof = document["proof"]["receipt"] or document["proof"].get("earlierReceipt")
     need(proof, "the certificate of a later block alone does not prove the outcome")
-    _, roots = ancestry(document["proof"], proof.get("headers", []), chain, key)
+    _, roots = ancestry(document["proof"], proof, chain, key)
     if "roots" in proof:
         listed = bytes.fromhex(proof["roots"]["value"])
         record(roots.get(proof["roots"]["height"]), 73, b"\0", listed, bytes.fromhex(proof["roots"]["path"]))
@@ -165,13 +187,8 @@ def receipt(document, chain, key):
     value, outcome = bytes.fromhex(proof["record"]), bytes.fromhex(proof["outcome"])
     record(root, 64, b"\0", value, bytes.fromhex(proof["recordPath"]))
     of, width = struct.unpack("<QI", value[:12])
-    need(type(index) is int and 0 <= index < width, "not the receipt of its place")
-    at, path, place = tagged(b"novation/receipt/v1", outcome), list(map(bytes.fromhex, proof["path"])), index
-    while width > 1:
-        if place ^ 1 < width:
-            at = node(1, path.pop(0), at) if place & 1 else node(1, at, path.pop(0))
-        place, width = place // 2, (width + 1) // 2
-    need(of == height and not path and at == value[12:44], "not the receipt of its place")
+    at = type(index) is int and climb(tagged(b"novation/receipt/v1", outcome), index, width, proof["path"])
+    need(of == height and at == value[12:44], "not the receipt of its place")
     status = "rejected" if outcome[36] else "final"
     need(outcome[:32].hex() == document["transaction"] and status == document["status"], "another transaction")
     sealed = envelope(outcome)

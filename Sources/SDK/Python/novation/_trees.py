@@ -1,4 +1,4 @@
-"""The three Merkle trees of docs/spec/cryptography/proofs.md. Each function raises unless its path ends in the root."""
+"""The four Merkle trees of docs/spec/cryptography/proofs.md. Each function raises unless its path ends in the root."""
 
 import struct
 from collections.abc import Sequence
@@ -37,14 +37,29 @@ def check_record(root: bytes, table: int, key: bytes, value: bytes | None, path:
 
 def check_outcome(root: bytes, outcome: bytes, index: int, count: int, path: Sequence[bytes]) -> None:
     """`outcome` is receipt `index` of a block's `count`."""
-    require(0 <= index < count and all(len(sibling) == 32 for sibling in path), "the receipt's index or path is wrong")
-    node, siblings = tagged("novation/receipt/v1", outcome), list(path)
+    top = _climb(tagged("novation/receipt/v1", outcome), index, count, path, "the receipt's index or path is wrong")
+    require(top == root, "the outcome is not among its block's receipts")
+
+
+def check_history(root: bytes, block: bytes, depth: int, count: int, path: Sequence[bytes]) -> None:
+    """PROOF-5: `block` is the hash of the block `depth` below a header, whose history root covers `count` blocks."""
+    top = _climb(digest(b"\0", block, bytes(32)), count - depth, count, path, "the history path is wrong")
+    is_under_root = count < 1 << 64 and digest(b"\2", top, count.to_bytes(8), bytes(24)) == root
+    require(is_under_root, "a header is not in the history of the certified block")
+
+
+def _climb(node: bytes, index: int, count: int, path: Sequence[bytes], otherwise: str) -> bytes:
+    """The top of a tree of RFC 9162 in which `node` is leaf `index` of `count`."""
+    require(0 <= index < count and all(len(sibling) == 32 for sibling in path), otherwise)
+    siblings = list(path)
     while count > 1:
         if index ^ 1 < count:
+            require(bool(siblings), otherwise)
             sibling = siblings.pop(0)
             node = digest(b"\1", sibling, node) if index & 1 else digest(b"\1", node, sibling)
         index, count = index // 2, (count + 1) // 2
-    require(not siblings and node == root, "the outcome is not among its block's receipts")
+    require(not siblings, otherwise)
+    return node
 
 
 def check_liability(solvency: bytes, account: bytes, cash: int, path: bytes) -> None:

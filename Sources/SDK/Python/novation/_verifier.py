@@ -14,7 +14,7 @@ from ._documents import Document, Holdings, Receipt
 from ._errors import ProofError, malformed_as
 from ._names import Names
 from ._succession import is_certified
-from ._trees import check_liability, check_outcome, check_record, require
+from ._trees import check_history, check_liability, check_outcome, check_record, require
 from ._trusted_key import OtherKey, TrustedKey
 from ._wire import DOLLARS, EPOCH, Reader, counted, from_units, hex32, sized, tagged
 
@@ -202,7 +202,14 @@ class Verifier:
         """PROOF-1: the state roots that a certificate proves, by height."""
         require(len(inclusion.get("headers", [])) <= _HEADERS_MAX, "the proof has too many headers")
         headers = [certified.header]
-        for header in map(bytes.fromhex, reversed(inclusion.get("headers", []))):
+        earlier = [bytes.fromhex(text) for text in inclusion.get("headers", [])]
+        if history := inclusion.get("history"):
+            headers.append(earlier.pop())
+            top, own = (Reader(header).integer("16xQ") for header in headers)
+            # A header ends with its history root (32) and its leader (2).
+            root, path = certified.header[-34:-2], [bytes.fromhex(text) for text in history["path"]]
+            check_history(root, self._hash(headers[-1]), top - own, history["blocks"], path)
+        for header in reversed(earlier):
             require(self._hash(header) == headers[-1][24:56], "a header is not the parent of the next")
             headers.append(header)
         roots: dict[int, bytes] = dict(Reader(header).fields("96xQ32s") for header in headers)
