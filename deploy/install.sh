@@ -20,7 +20,7 @@ for sample in deploy/examples/* deploy/monitoring/*; do put 0644 "$sample" "/usr
 for page in README.md SECURITY.md docs/*.{md,png,svg,yaml} docs/examples/*.py \
   docs/spec/{README.md,*/*.md,*/*.json,market/clearing/*.md} \
   docs/examples/taker/{Package.swift,Sources/taker/*.swift} deploy/examples/{nginx.conf,relay.env,prove.env} \
-  deploy/examples/{vault-*.env,novation-vault-*.service} deploy/monitoring/prometheus.rules.yml; do
+  deploy/examples/vault-*.env deploy/monitoring/prometheus.rules.yml; do
   put 0644 "$page" "/usr/share/doc/novation/$page"
 done
 find -L deploy/ansible -name '.*' -prune -o -name __pycache__ -prune -o -type f -print | while read -r file; do

@@ -24,7 +24,7 @@
         name: novation
         tasks_from: reconfigure
 
-- name: Enlist the standbys, set up the vault's attesters, and say what is left to do
+- name: Enlist the standbys, set up the vault's services, and say what is left to do
   hosts: novation_validators:novation_observers
   gather_facts: false
   become: true

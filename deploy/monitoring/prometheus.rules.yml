@@ -527,7 +527,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot serve a link or reach a source; see its log"
 
-  # Scrape each `novation vault attest` as the job `novation-service` too. All of them see the same vault, so a fact about it
+  # Scrape each attester, watcher and payer as the job `novation-service` too. All see the same vault, so a fact about it
   # raises one alert, on the word of any attester.
   - name: novation-vault
     rules:
@@ -549,6 +549,16 @@ groups:
         annotations:
           summary: "The vault is frozen, and neither takes deposits nor pays"
           description: "A watcher's log says why it froze the vault. Only the guardian can thaw it."
+      - alert: NovationVaultUnwatched
+        # A watcher that was never started has no alerts of its own. This fires within half of the dispute period.
+        expr: |
+          max by (job) (novation_vault_frozen) == 0
+          unless on () (novation_service_ready == 1 and on (job, instance) novation_service_info{service="vault-watch"})
+        for: 3m
+        labels: { severity: page }
+        annotations:
+          summary: "The vault is open, and no watcher is ready"
+          description: "Nothing here would stop a forgery. Repair a watcher, or freeze the vault."
       - alert: NovationVaultChangeAnnounced
         # It pages, because this is the only warning that the guardian's keys were stolen.
         expr: max by (job) (novation_vault_change_announced) == 1

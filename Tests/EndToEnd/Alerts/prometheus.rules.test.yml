@@ -1335,6 +1335,25 @@ tests:
           - exp_labels: { severity: page, job: novation-service, instance: b, kind: funds }
             exp_annotations: { summary: "The key of b cannot pay for its duty" }
 
+  - name: an open vault loses its only ready watcher, although other services are ready
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_frozen{job="novation-service",instance="a"}', values: '1x5 0x20' }
+      - { series: 'novation_service_info{job="novation-service",instance="a",service="vault-attest"}', values: '1x26' }
+      - { series: 'novation_service_ready{job="novation-service",instance="a"}', values: '1x26' }
+      - { series: 'novation_service_info{job="novation-service",instance="w",service="vault-watch"}', values: '1x26' }
+      - { series: 'novation_service_ready{job="novation-service",instance="w"}', values: '0x5 1x9 0x10' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationVaultUnwatched, exp_alerts: [] }
+      - { eval_time: 18m, alertname: NovationVaultUnwatched, exp_alerts: [] }
+      - eval_time: 19m
+        alertname: NovationVaultUnwatched
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service }
+            exp_annotations:
+              summary: "The vault is open, and no watcher is ready"
+              description: "Nothing here would stop a forgery. Repair a watcher, or freeze the vault."
+
   - name: the vault is frozen, a change is announced and finality stalls, each with one alert
     interval: 1m
     input_series:

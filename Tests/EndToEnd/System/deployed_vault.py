@@ -1,12 +1,11 @@
 """The Ethereum of test-vault.sh: a local chain on which a network's vault is deployed, and has taken one deposit.
 
-It leaves the keys of a watcher and a payer in FOLDER. When all is final, it adds the file `ready` with the chain's URL
-and the vault's address, and serves until it is ended.
+When all is final, it writes the file `ready` into FOLDER, with the chain's URL and the vault's address.
+It then serves until it is ended.
 """
 
 import argparse
 import json
-import secrets
 import signal
 import subprocess
 import sys
@@ -27,15 +26,7 @@ def write_secret(path: Path, text: str) -> str:
     return str(path)
 
 
-def funded_key(chain: LocalChain, folder: Path, name: str) -> str:
-    """Makes NAME.key and NAME.password, and returns the key's address."""
-    password = write_secret(folder / f"{name}.password", secrets.token_hex(16))
-    address = novation_vault("new-key", str(folder / f"{name}.key"), "--password-file", password)
-    chain.fund(address)
-    return address
-
-
-def deploy(chain: LocalChain, folder: Path, node: str, overflow_account: str) -> str:
+def deploy(chain: LocalChain, folder: Path, node: str, overflow_account: str, freezer: str) -> str:
     """Returns the vault's address."""
     guardian = chain.accounts[0]
     options = {
@@ -45,11 +36,13 @@ def deploy(chain: LocalChain, folder: Path, node: str, overflow_account: str) ->
         "--key": write_secret(folder / "deployer.key", guardian.key.hex()),
         "--token": chain.token.address,
         "--guardian": guardian.address,
-        "--freezer": funded_key(chain, folder, "vault-watch"),
+        "--freezer": freezer,
         "--daily-limit": "10000000",
         "--overflow-account": overflow_account,
     }
-    output = novation_vault("deploy", "--json", *(f"{name}={value}" for name, value in options.items()))
+    # The guardian is one key.
+    flags = ("--json", "--allow-weak-terms")
+    output = novation_vault("deploy", *flags, *(f"{name}={value}" for name, value in options.items()))
     vault = str(json.loads(output)["vault"])
     chain.transact(guardian, chain.contract(vault, released_vault()).functions.thaw())
     return vault
@@ -68,12 +61,15 @@ def main() -> None:
     parser.add_argument("--node", required=True, help="the socket of a node")
     parser.add_argument("--chain", required=True, help="the network's chain ID")
     parser.add_argument("--overflow-account", required=True)
+    parser.add_argument("--freezer", required=True, help="the address of the watcher's key")
+    parser.add_argument("--payer", required=True, help="the address of the payer's key")
     parser.add_argument("--account", required=True, help="who gets the deposit, in hex")
     parser.add_argument("--amount", type=int, required=True, help="the deposit in USD")
     given = parser.parse_args()
     with LocalChain() as chain:
-        vault = deploy(chain, given.folder, given.node, given.overflow_account)
-        funded_key(chain, given.folder, "vault-pay")
+        vault = deploy(chain, given.folder, given.node, given.overflow_account, given.freezer)
+        for address in (given.freezer, given.payer):
+            chain.fund(address)
         deposit(chain, vault, given.chain, given.account, given.amount * USD)
         chain.finalize()
         draft = given.folder / "ready.new"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Follows "The vault" of docs/spec/operations/ansible.md with the real ansible-playbook, for a network of one validator and an
-# Ethereum on that host's loopback. The attester must credit a deposit from inside its unit, and the example units of the watcher
-# and the payer must run. Needs what test-ansible.sh needs. Exit code 77 means skipped.
+# Ethereum on that host's loopback. The attester must credit a deposit from inside its unit, the payer must send a new group
+# key, and the watcher must be ready. Needs what test-ansible.sh needs, and pip's index. Exit code 77 means skipped.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 source "$PWD/Tests/EndToEnd/System/container.sh"
 for tool in ansible-playbook ssh ip; do
@@ -9,12 +9,14 @@ for tool in ansible-playbook ssh ip; do
 done
 [ -e .build/dist/SHA256SUMS ] || refuse "no .build/dist: run make dist first"
 deploy/dev/vault-tools.sh
-prepare bookworm openssh-server python3 sudo
+prepare bookworm openssh-server python3 python3-venv sudo
 source "$PWD/Tests/EndToEnd/System/ansible-controller.sh"
 
 site=$(block "ansible-site")
 python=.build/vault-python/bin/python
 attester=novation-vault-attest
+watcher=novation-vault-watch
+units=("$attester" "$watcher" novation-vault-pay)
 socket=/run/novation/novation.sock
 # Stands for a provider's API key in the URL's path.
 secret=key-$RANDOM-$RANDOM-$RANDOM
@@ -27,8 +29,20 @@ property() { inside systemctl show -p "$2" --value "$1"; }
 public_key() { inside novation key show "$1" --json 2>>"$log" | grep -oP '"publicKey" *: *"\K\w+'; }
 metrics() { inside curl -fsS "http://127.0.0.1:$1/metrics"; }
 
+# The host has no way out, so its pip gets a folder in place of an index.
+provide_the_wheels() {
+  local version wheels=$folder/vault-wheels
+  version=$(inside python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])')
+  run_pip download --no-deps --only-binary :all: --python-version "$version" --dest "$wheels" \
+    --requirement deploy/ansible/roles/novation/files/vault-constraints.txt >>"$log" 2>&1 || refuse "pip cannot download, see $log"
+  cp -r "$wheels" "${machines[solo]}/root/wheels"
+  printf '[global]\nno-index = true\nfind-links = /root/wheels\n' >"${machines[solo]}/etc/pip.conf"
+}
+
+# Leaves the addresses that the playbook has printed in `freezer` and `payer`.
 found_the_network() {
   start_host solo 192.0.2.10
+  provide_the_wheels
   ln -s "$PWD/.build/dist" "$desk/.build/dist"
   cat >"$desk/inventory.yml" <<'END'
 novation_validators:
@@ -42,7 +56,9 @@ END
   grep -A 2 'Show what the genesis settles for good' "$output" | grep -q msg || refuse "the founder saw no choices"
   printed 'Deploy that with `novation-vault deploy`'
   grep -q '"usdc-vault"' "$desk/genesis.json" || refuse "the genesis has no source for a vault"
-  expect "the attester without a vault" "$(property $attester ActiveState)" inactive
+  freezer=$(grep -oP "watcher's key has the address \K0x\w{40}" "$output") || refuse "the playbook named no freeze key"
+  payer=$(grep -oP "payer's key has the address \K0x\w{40}" "$output") || refuse "the playbook named no payer's key"
+  for unit in "${units[@]}"; do expect "$unit without a vault" "$(property "$unit" ActiveState)" inactive; done
 }
 
 # Leaves Ethereum's address in `url`, the vault's in `vault`, and the depositor's account in `alice`.
@@ -56,7 +72,7 @@ deploy_the_vault() {
   mkdir "$keys"
   PYTHONPATH=Tests/EndToEnd/Vault:Sources/SDK/Python nsenter --target "$leader" --net -- env no_proxy='*' "$python" -B \
     Tests/EndToEnd/System/deployed_vault.py "$keys" --node "/proc/$leader/root$socket" --chain "$(field $socket chainId)" \
-    --overflow-account "$(public_key listing)" --account "$alice" --amount 500 >>"$log" 2>&1 &
+    --overflow-account "$(public_key listing)" --freezer "$freezer" --payer "$payer" --account "$alice" --amount 500 >>"$log" 2>&1 &
   server=$!
   containers+=("$server")
   has_settled() { [ -e "$keys/ready" ] || ! kill -0 "$server"; }
@@ -74,6 +90,7 @@ novation_vault: "$vault"
 novation_ethereum: $url
 novation_vault_options: --every 1s --metrics-listen 127.0.0.1:7487
 END
+  fails_with "runs a watcher" "$site -e novation_vault_watcher=false"
   # The default is Ethereum's main chain, which this node does not serve.
   fails_with "could not work with these settings" "$site -vvv"
   inside test ! -e /etc/novation/vault-attest.env
@@ -94,41 +111,44 @@ END
 
 change_nothing() {
   local before
-  before=$(property $attester InvocationID)
+  before=$(inside systemctl show -p InvocationID --value "${units[@]}")
   succeeds "$site -vvv"
   expect "the hosts that a second run changed" "$(changed_hosts)" ""
-  expect "the attester's process" "$(property $attester InvocationID)" "$before"
+  expect "the services' processes" "$(inside systemctl show -p InvocationID --value "${units[@]}")" "$before"
 }
 
-# The host gets the tests' packages by copying, which works only if both have the same version of Python.
-run_the_example_units() {
-  local version packages program port=7488
-  version=$(inside python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])')
-  packages=lib/python$version/site-packages
-  if [ ! -d ".build/vault-python/$packages" ]; then
-    say "  left out, because this machine does not have the host's Python $version"
-    return
-  fi
-  inside python3 -m venv --without-pip /opt/novation-vault
-  cp -r --reflink=auto ".build/vault-python/$packages/." Sources/SDK/Python/novation "${machines[solo]}/opt/novation-vault/$packages/"
-  printf '#!/opt/novation-vault/bin/python\nimport runpy\nrunpy.run_module("novation.vault", run_name="__main__")\n' |
-    install -m 0755 /dev/stdin "${machines[solo]}/opt/novation-vault/bin/novation-vault"
-  inside chmod -R a+rX /opt/novation-vault
+is_ready() { [ "$(property "$1" StatusText)" = ready ]; }
 
-  for program in vault-watch vault-pay; do
-    sed -e "s|^NOVATION_VAULT=|&$vault|; s|^\(NOVATION_ETHEREUM=\).*|\1$url|; s|^OPTIONS=\"|&--ethereum-chain 1337 |" \
-      "${machines[solo]}/usr/share/doc/novation/$program.env" | install -m 0600 /dev/stdin "${machines[solo]}/etc/novation/$program.env"
-    inside install -m 0600 "ethereum/$program.key" "ethereum/$program.password" /etc/novation/
-    inside cp "/usr/share/doc/novation/novation-$program.service" /etc/systemd/system/
-    inside systemctl enable --now --quiet "novation-$program"
-    until_true 90 metrics $((port++))
-    expect "restarts of novation-$program" "$(property "novation-$program" NRestarts)" 0
+follow_a_new_group_key() {
+  local unit
+  until_true 90 is_ready $watcher
+  inside novation validator propose group-key >>"$log" 2>&1
+  has_sent() { inside journalctl --no-pager -u novation-vault-pay | grep 'sent the succession'; }
+  until_true 120 has_sent
+  has_followed() {
+    inside env NOVATION_ETHEREUM="$url" novation vault status --vault "$vault" --ethereum-chain 1337 --json |
+      grep -F "$(field $socket groupKey)"
+  }
+  until_true 60 has_followed
+  for unit in $watcher novation-vault-pay; do
+    until_true 90 is_ready "$unit"
+    expect "restarts of $unit" "$(property "$unit" NRestarts)" 0
   done
+  metrics 7488 | grep -x 'novation_service_ready 1' >/dev/null || refuse "the watcher's metrics do not say that it is ready"
+  metrics 7487 | grep -x 'novation_vault_frozen 0' >/dev/null || refuse "the watcher has frozen the vault over a true succession"
+}
+
+replace_a_hanging_watcher() {
+  inside systemctl kill --signal STOP $watcher
+  is_replaced() { [ "$(property $watcher NRestarts)" = 1 ] && is_ready $watcher; }
+  until_true 240 is_replaced
 }
 
 find_no_secret() {
-  expect "the mode of the attester's settings" "$(inside stat -c '%U %a' /etc/novation/vault-attest.env)" "root 600"
-  inside grep -qF "$secret" /etc/novation/vault-attest.env
+  for unit in "${units[@]}"; do
+    expect "the mode of the settings of $unit" "$(inside stat -c '%U %a' "/etc/novation/${unit#novation-}.env")" "root 600"
+    inside grep -qF "$secret" "/etc/novation/${unit#novation-}.env"
+  done
   {
     inside journalctl --no-pager --all -o export
     inside systemctl show 'novation-vault*'
@@ -142,21 +162,22 @@ find_no_secret() {
 
 remove_the_package() {
   inside dpkg -r novation >>"$log" 2>&1
-  expect "the attester after removal" "$(property $attester ActiveState)" inactive
-  expect "enabled after removal" "$(inside find /etc/systemd/system -type l -name "$attester*")" ""
+  for unit in "${units[@]}"; do expect "$unit after removal" "$(property "$unit" ActiveState)" inactive; done
+  expect "enabled after removal" "$(inside find /etc/systemd/system -type l -name 'novation-vault*')" ""
 }
 
 start_controller
 say "a network of one is founded with a vault, which is then deployed and takes a deposit"
 found_the_network
 deploy_the_vault
-say "the playbook refuses the wrong Ethereum chain, and then starts an attester that credits the deposit"
+say "the playbook refuses a vault without a watcher and the wrong Ethereum chain, and then starts the services"
 start_the_attester
 say "a second run changes nothing"
 change_nothing
-say "the watcher and the payer start in their example units"
-run_the_example_units
-say "the URL's secret stays in its files, and removing the package ends the attester"
+say "the payer sends a new group key, and systemd replaces a watcher that hangs"
+follow_a_new_group_key
+replace_a_hanging_watcher
+say "the URL's secret stays in its files, and removing the package ends the services"
 find_no_secret
 remove_the_package
 say "${bold}passed${plain} in $SECONDS s"

@@ -24,6 +24,10 @@ DEFAULTS: dict[str, Any] = {
     "novation_ethereum": "",
     "novation_ethereum_chain": 1,
     "novation_vault_options": "",
+    "novation_vault_watcher": True,
+    "novation_vault_watch_options": "",
+    "novation_vault_payer": "auto",
+    "novation_vault_pay_options": "",
 }
 VAULT: dict[str, Any] = {"novation_vault": "0x" + "12" * 20, "novation_ethereum": "http://127.0.0.1:8545"}
 
@@ -35,10 +39,11 @@ class InventoryTests(unittest.TestCase):
         self.source.touch()
         self.groups = {"novation_validators": ["alpha", "spare"], "novation_standbys": ["spare"]}
         self.found: dict[str, Any] = {"name": "example", "key_host": "alpha", "vault": False}
+        self.own: dict[str, dict[str, Any]] = {}
 
     def hostvars(self, variables: dict[str, Any]) -> dict[str, Any]:
         values = {"inventory_dir": str(self.folder), "novation_found": self.found, **variables}
-        return {host: values for hosts in self.groups.values() for host in hosts}
+        return {host: values | self.own.get(host, {}) for hosts in self.groups.values() for host in hosts}
 
     def mistakes(self, **variables: Any) -> str:
         sources = [str(self.source), "alpha,"]
@@ -134,8 +139,43 @@ class InventoryTests(unittest.TestCase):
             found = self.mistakes(**VAULT | {"novation_ethereum": url})
             self.assertIn("novation_ethereum must be an http or https URL", found, url)
             self.assertNotIn("secret", found)
-        for url in ("https://user:a%24$@node.invalid/v3/key?a=b&c", "http://[::1]:8545", "http://node\n"):
+        for url in ("https://user:a%24$@node.invalid/v3/key?a=b&c", "http://[::1]:8545", "https://node\n"):
             self.assertEqual(self.mistakes(**VAULT | {"novation_ethereum": url}), "", url)
+
+    def test_plain_http_is_refused_beyond_the_operator_s_own_network(self) -> None:
+        self.save_genesis("usdc-vault")
+        for server in ("provider.invalid", "192.0.2.30:8545", "[2001:db8::1]", "localhost.invalid", "10.0.0.1.invalid"):
+            found = self.mistakes(**VAULT | {"novation_ethereum": f"http://{server}/secret"})
+            self.assertIn("novation_ethereum must use https", found, server)
+            self.assertNotIn("secret", found)
+        for server in ("localhost:8545", "127.0.0.2", "10.0.0.30:8545", "[fd00::1]"):
+            self.assertEqual(self.mistakes(**VAULT | {"novation_ethereum": f"http://{server}"}), "", server)
+
+    def test_validators_must_not_share_an_ethereum_node(self) -> None:
+        self.save_genesis("usdc-vault")
+        self.groups["novation_validators"] += ["beta"]
+        self.assertEqual(self.mistakes(**VAULT), "")
+        shared = VAULT | {"novation_ethereum": "https://provider.invalid/secret-1"}
+        self.own["beta"] = {"novation_ethereum": "https://Provider.invalid.:8443/secret-2"}
+        self.assertRegex(self.mistakes(**shared), "^alpha and beta have the same server[^\n]*$")
+        self.assertNotIn("secret", self.mistakes(**shared))
+        self.own["beta"] = {"novation_ethereum": "https://another.invalid"}
+        self.assertEqual(self.mistakes(**shared), "")
+
+    def test_a_vault_needs_a_watcher(self) -> None:
+        self.save_genesis("usdc-vault")
+        for off in (False, "no"):
+            self.assertIn("no validator or standby runs a watcher", self.mistakes(**VAULT, novation_vault_watcher=off))
+        self.own["alpha"] = {"novation_vault_watcher": True}
+        self.assertEqual(self.mistakes(**VAULT, novation_vault_watcher=False), "")
+        self.groups = {"novation_observers": ["gateway"]}
+        self.assertIn("no validator or standby runs a watcher", self.mistakes(**VAULT))
+
+    def test_one_validator_runs_the_payer(self) -> None:
+        self.groups["novation_validators"].reverse()
+        self.assertEqual([FILTER["payer"](self.groups, choice) for choice in ("auto", "spare")], ["alpha", "spare"])
+        self.assertEqual(self.mistakes(novation_vault_payer="none"), "")
+        self.assertIn("novation_vault_payer must be", self.mistakes(novation_vault_payer="gateway"))
 
     def test_validators_and_standbys_need_a_url_and_observers_none(self) -> None:
         self.save_genesis("usdc-vault")
@@ -151,3 +191,4 @@ class InventoryTests(unittest.TestCase):
             self.assertIn("must not hold --ethereum,", found)
             self.assertNotIn("secret", found)
         self.assertIn("without quotation marks", self.mistakes(**VAULT, novation_vault_options="--every '2s'"))
+        self.assertIn("must not hold --node", self.mistakes(**VAULT, novation_vault_watch_options="--node elsewhere"))

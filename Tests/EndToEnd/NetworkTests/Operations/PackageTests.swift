@@ -30,12 +30,9 @@ extension NetworkTests {
       "novation-report.service", "novation-report@.service",
       "novation-oracle.service", "novation-relay@.service", "novation-shard-sign@.service",
       "novation-shard-attest@.service", "novation-watch@.service", "novation-prove@.service",
-      "novation-vault-attest.service",
+      "novation-vault-attest.service", "novation-vault-watch.service", "novation-vault-pay.service",
     ]
-    /// The units of the vault's Python programs, which an operator installs by hand.
-    private static let sampleUnits: [String] = ["novation-vault-watch.service", "novation-vault-pay.service"]
-    private static let unitPaths: [String] =
-      units.map { "systemd/\($0)" } + sampleUnits.map { "deploy/examples/\($0)" }
+    private static let unitPaths: [String] = units.map { "systemd/\($0)" }
 
     @Test(arguments: units.dropFirst(6)) func aServiceIsWatchedLimitedAndAlwaysRestarted(_ unit: String) {
       let text = Package.text("systemd/\(unit)")
@@ -80,14 +77,11 @@ extension NetworkTests {
       let folder = try #require(TemporaryFolder())
       defer { folder.remove() }
       let program = try #require(Program.path)
-      for unit in Self.units + Self.timers {
-        folder.write(unit, Package.text("systemd/\(unit)").replacingOccurrences(of: "/usr/bin/novation", with: program))
-      }
-      for unit in Self.sampleUnits {
-        let text = Package.text("deploy/examples/\(unit)")
+      let names: [String] = Self.units + Self.timers
+      for unit in names {
+        let text = Package.text("systemd/\(unit)").replacingOccurrences(of: "/usr/bin/novation", with: program)
         folder.write(unit, text.replacingOccurrences(of: "/opt/novation-vault/bin/novation-vault", with: program))
       }
-      let names: [String] = Self.units + Self.timers + Self.sampleUnits
       let instances = names.map {
         folder.path($0.replacingOccurrences(of: "@.", with: "@a."))
       }

@@ -87,7 +87,7 @@ extension NetworkTests {
       #expect(watched.count > 10)
       // LiveFeedTests, ServiceRuntimeTests and AlertTests look for the services' metrics.
       let missing = watched.subtracting(served).filter {
-        !$0.hasPrefix("novation_feeder_") && !$0.hasPrefix("novation_vault_") && $0 != "novation_service_problems"
+        !$0.hasPrefix("novation_feeder_") && !$0.hasPrefix("novation_vault_") && !$0.hasPrefix("novation_service_")
       }
       #expect(missing.sorted() == [], "watched in \(file), and not served")
     }

@@ -20,6 +20,10 @@ novation_vault: ""
 novation_ethereum: ""
 novation_ethereum_chain: 1
 novation_vault_options: ""
+novation_vault_watcher: true
+novation_vault_watch_options: --metrics-listen 127.0.0.1:7488
+novation_vault_payer: auto
+novation_vault_pay_options: --metrics-listen 127.0.0.1:7489
 
 novation_timeout: 300
 novation_allow_stall: false

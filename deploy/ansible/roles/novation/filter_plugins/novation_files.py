@@ -29,11 +29,6 @@ def public_key(gateway: str, folder: str) -> str:
 
 def release_file(folder: str, host: Mapping[str, Any], wanted_format: str) -> dict[str, str]:
     """The path, format and version of the verified file for a host that novation_facts has described."""
-    sums = Path(folder, "SHA256SUMS")
-    if not sums.exists():
-        raise AnsibleFilterError(
-            f"There is no {sums}. Run `make dist`, or set novation_release to the folder of a downloaded release."
-        )
     if wanted_format == "auto":
         wanted_format = "deb" if host["debian_architecture"] else "tarball"
     file_format = host["installed_format"] or wanted_format
@@ -43,6 +38,27 @@ def release_file(folder: str, host: Mapping[str, Any], wanted_format: str) -> di
         form = f"novation_VERSION_{host['debian_architecture']}.deb"
     else:
         form = f"novation-VERSION-linux-{host['machine']}.tar.gz"
+    path, version = verified_file(folder, form)
+    return {"path": path, "format": file_format, "version": version}
+
+
+def wheel(folder: str, host_version: str) -> str:
+    """The path of the verified Python package, which must be of the release that the host has."""
+    path, version = verified_file(folder, "novation-VERSION-py3-none-any.whl")
+    if version != host_version:
+        raise AnsibleFilterError(
+            f"This host has release {host_version}, so its watcher cannot come from {path}. Run upgrade.yml first."
+        )
+    return path
+
+
+def verified_file(folder: str, form: str) -> tuple[str, str]:
+    """The path and the version of the release's one file whose name has this form."""
+    sums = Path(folder, "SHA256SUMS")
+    if not sums.exists():
+        raise AnsibleFilterError(
+            f"There is no {sums}. Run `make dist`, or set novation_release to the folder of a downloaded release."
+        )
     name_pattern = re.escape(form).replace("VERSION", r"([\w.~+-]+)")
     listed = re.findall(rf"^([0-9a-f]{{64}}) [ *]({name_pattern})$", sums.read_text(), re.MULTILINE)
     if len(listed) != 1:
@@ -51,7 +67,7 @@ def release_file(folder: str, host: Mapping[str, Any], wanted_format: str) -> di
     path = Path(folder, name)
     if not path.exists() or hashlib.sha256(path.read_bytes()).hexdigest() != checksum:
         raise AnsibleFilterError(f"{path} is missing or does not match SHA256SUMS. Download or build it again.")
-    return {"path": str(path), "format": file_format, "version": version}
+    return str(path), version
 
 
 def toml(sections: Mapping[str, Mapping[str, Any]]) -> str:
@@ -76,4 +92,5 @@ class FilterModule:
             "novation_public_key": public_key,
             "novation_release_file": release_file,
             "novation_toml": toml,
+            "novation_wheel": wheel,
         }

@@ -5,6 +5,7 @@ may be running on it.
 """
 
 import difflib
+import ipaddress
 import json
 import os
 import re
@@ -39,13 +40,17 @@ SHARED_VARIABLES = (
     "novation_invitation",
     "novation_vault",
     "novation_ethereum_chain",
+    "novation_vault_payer",
 )
 KEY = re.compile("[0-9a-fA-F]{64}")
 ETHEREUM_ADDRESS = re.compile("0x(?!0{40})[0-9a-fA-F]{40}")
 # Printable ASCII without quotation marks and backslashes, which an environment file of systemd would interpret.
 PLAIN_TEXT = re.compile(r"""(?:(?!["'\\])[ -~])*""")
 # The role sets these from its own variables, and the URL must stay out of the command line.
-OWN_ATTESTER_OPTIONS = ("--vault", "--ethereum", "--ethereum-chain", "--key", "--password-file", "--check", "--json")
+OWN_OPTIONS = ("--vault", "--ethereum", "--ethereum-chain", "--node", "--key", "--password-file", "--check", "--json")
+OPTION_VARIABLES = ("novation_vault_options", "novation_vault_watch_options", "novation_vault_pay_options")
+# Plain HTTP to these addresses stays within an operator's own network (RFC 1918 and RFC 4193).
+PRIVATE_NETWORKS = [ipaddress.ip_network(net) for net in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7")]
 OCTAL = re.compile(r"""(\w+)["']?\s*:\s+(0[0-7][0-7_]*)(?![\w.:])""")
 # The spelling of each number with a leading zero, by its key and the value that YAML gives it.
 Octals = Mapping[tuple[str, int], str]
@@ -122,7 +127,7 @@ def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str
     yield from misread_numbers(terms, octals, "novation_found.")
     if "name" not in terms:
         yield "novation_found needs a name."
-    if not set(groups.get(VALIDATORS, [])) - set(groups.get(STANDBYS, [])):
+    if not seated(groups):
         yield f"novation_found needs hosts in the group {VALIDATORS} that are no standbys."
     for term in ("custodian", "listing_authority"):
         if term in terms and not KEY.fullmatch(str(terms[term])):
@@ -144,6 +149,20 @@ def has_sources(genesis: str | Path) -> bool | None:
         return None
 
 
+def has_vault(genesis: str | Path) -> bool:
+    """Whether the genesis in this file names a vault's custody source."""
+    return bool(has_sources(genesis)) and "usdc-vault" in json.loads(Path(genesis).read_bytes())["custody"]["sources"]
+
+
+def payer(groups: Mapping[str, list[str]], choice: str) -> str:
+    """The host that runs the vault's payer, or `none`. Several payers would race, and waste each other's gas."""
+    return next(iter(seated(groups)), "none") if choice == "auto" else choice
+
+
+def seated(groups: Mapping[str, list[str]]) -> list[str]:
+    return [host for host in groups.get(VALIDATORS, []) if host not in groups.get(STANDBYS, [])]
+
+
 def genesis_file(variables: Mapping[str, Any], folder: str) -> Path:
     return Path(folder, Path(variables.get("novation_genesis", "genesis.json")).expanduser())
 
@@ -155,6 +174,25 @@ def is_ethereum_url(text: str) -> bool:
     except ValueError:
         return False
     return is_complete and " " not in text and bool(PLAIN_TEXT.fullmatch(text))
+
+
+def remote_server(url: str) -> str | None:
+    """The name or address in a sound URL, unless that is the host itself."""
+    name = (urlsplit(url).hostname or "").removesuffix(".")
+    try:
+        return None if ipaddress.ip_address(name).is_loopback else str(ipaddress.ip_address(name))
+    except ValueError:
+        return None if name == "localhost" else name
+
+
+def is_exposed(url: str) -> bool:
+    """Whether somebody on the way to this sound URL could change the answers. A name may lead anywhere."""
+    if urlsplit(url).scheme == "https" or (server := remote_server(url)) is None:
+        return False
+    try:
+        return not any(ipaddress.ip_address(server) in network for network in PRIVATE_NETWORKS)
+    except ValueError:
+        return True
 
 
 def mistakes_in_vault(values: Mapping[str, Any], genesis: Path, is_validator: bool) -> Iterator[str]:
@@ -171,16 +209,50 @@ def mistakes_in_vault(values: Mapping[str, Any], genesis: Path, is_validator: bo
         yield "novation_ethereum_chain must be the ID of an Ethereum chain, such as 1 for the main one."
     if not is_validator:
         return
-    url, options = values["novation_ethereum"].strip(), values["novation_vault_options"].strip()
+    url = values["novation_ethereum"].strip()
     if not url:
         yield "novation_ethereum is missing. An attester needs the URL of its operator's own Ethereum node."
     elif not is_ethereum_url(url):
         yield "novation_ethereum must be an http or https URL in ASCII, without spaces, quotation marks or backslashes."
-    if not PLAIN_TEXT.fullmatch(options):
-        yield "novation_vault_options must be one line in ASCII, without quotation marks or backslashes."
-    for option in OWN_ATTESTER_OPTIONS:
-        if any(word.partition("=")[0] == option for word in options.split()):
-            yield f"novation_vault_options must not hold {option}, which the role decides."
+    elif is_exposed(url):
+        yield (
+            "novation_ethereum must use https, unless it is localhost or a private IP address. "
+            "Anybody on the way could otherwise invent deposits, or hide a forgery from the watcher."
+        )
+    for name in OPTION_VARIABLES:
+        options = values[name].strip()
+        if not PLAIN_TEXT.fullmatch(options):
+            yield f"{name} must be one line in ASCII, without quotation marks or backslashes."
+        for option in OWN_OPTIONS:
+            if any(word.partition("=")[0] == option for word in options.split()):
+                yield f"{name} must not hold {option}, which the role decides."
+
+
+def mistakes_in_duties(values: Mapping[str, Mapping[str, Any]], groups: Mapping[str, list[str]]) -> Iterator[str]:
+    """Whether the hosts together keep a vault safe. `values` has the variables of each."""
+    shared = next(iter(values.values()), None)
+    if shared is None:
+        return
+    if shared["novation_vault_payer"] not in ("auto", "none", *groups.get(VALIDATORS, [])):
+        yield "novation_vault_payer must be auto, none or the name of a validator or standby."
+    if not shared["novation_vault"]:
+        return
+    validators = groups.get(VALIDATORS, [])
+    if not any(str(values[host]["novation_vault_watcher"]).lower() in ("true", "yes") for host in validators):
+        yield (
+            "novation_vault is set, but no validator or standby runs a watcher, which alone stops a forgery. "
+            "Leave novation_vault_watcher true for one at least, or novation_vault out of an inventory of observers."
+        )
+    # A standby may use the Ethereum node of one validator, whose seat it is likely to take.
+    for hosts in (seated(groups), [host for host in validators if host not in seated(groups)]):
+        host_by_server: dict[str, str] = {}
+        for host in hosts:
+            server = remote_server(values[host]["novation_ethereum"].strip())
+            if server and (other := host_by_server.setdefault(server, host)) != host:
+                yield (
+                    f"{other} and {host} have the same server in novation_ethereum. Give each an Ethereum node of its "
+                    "own, because one that a quorum shares could invent deposits."
+                )
 
 
 def doubts_about_vault(terms: Mapping[str, Any], genesis: Path) -> Iterator[str]:
@@ -261,6 +333,7 @@ def mistakes(
     octals = octals_in(sources)
     hosts_by_mistake: dict[str, list[str]] = {}
     host_by_endpoint: dict[str, str] = {}
+    values_by_host: dict[str, dict[str, Any]] = {}
     first: tuple[str, dict[str, Any]] | None = None
     for host in nodes(groups):
         variables = hostvars[host]
@@ -272,6 +345,7 @@ def mistakes(
             folder = variables.get("inventory_dir", ".")
             found += mistakes_in_network(values, folder, groups, octals)
             found += mistakes_in_vault(values, genesis_file(values, folder), host in groups.get(VALIDATORS, []))
+            values_by_host[host] = values
             first = first or (host, values)
             for name in SHARED_VARIABLES:
                 if values[name] != first[1][name]:
@@ -281,7 +355,8 @@ def mistakes(
                 found.append(f"{host_by_endpoint[endpoint]} also has the address {endpoint}.")
         for mistake in found:
             hosts_by_mistake.setdefault(mistake, []).append(host)
-    return [*mistakes_in_groups(groups), *with_hosts(hosts_by_mistake)]
+    # The hosts can be compared only once each is sound.
+    return [*mistakes_in_groups(groups), *(with_hosts(hosts_by_mistake) or mistakes_in_duties(values_by_host, groups))]
 
 
 def doubts(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], sources: Iterable[str]) -> list[str]:
@@ -302,5 +377,7 @@ class FilterModule:
             "novation_mistakes": mistakes,
             "novation_doubts": doubts,
             "novation_has_sources": has_sources,
+            "novation_has_vault": has_vault,
+            "novation_payer": payer,
             "novation_roles_without_keys": roles_without_keys,
         }

@@ -21,6 +21,9 @@ FILE_OF_UNIT = {NODE: "novation.toml", FEEDER: "oracle.toml"}
 # A service reads these only at its start, so it is outdated once one of them is newer.
 READ_AT_START = {unit: [name] for unit, name in FILE_OF_UNIT.items()}
 READ_AT_START[ATTESTER] = ["vault-attest.env", "attestation.key"]
+READ_AT_START.update(
+    {f"novation-{name}.service": [f"{name}.env", f"{name}.key"] for name in ("vault-watch", "vault-pay")}
+)
 # The role does not set these up, but they run the same executable, so an upgrade restarts them.
 OTHER_SERVICES = [f"novation-{name}@*.service" for name in ("prove", "relay", "shard-sign", "shard-attest", "watch")]
 

@@ -16,12 +16,13 @@ from .novation_turn import wait
 
 SOURCE = "usdc-vault"
 URL_VARIABLE = "NOVATION_ETHEREUM"
+HEADING = "# Ansible writes this file from its inventory, and replaces any change that is made here.\n"
 # The kinds of problem that an attester works in spite of. A frozen vault must not keep an operator from changing a URL.
 TOLERATED_PROBLEMS = ("funds", "external", "fallback", "clock")
 
 
 class Refusal(Exception):
-    """The attester cannot be set up as the inventory says. The text gives the reason and the remedy."""
+    """A service cannot be set up as the inventory says. The text gives the reason and the remedy."""
 
 
 class Settings(NamedTuple):
@@ -45,13 +46,48 @@ class Settings(NamedTuple):
     def text(self) -> str:
         """The unit's environment file."""
         variables = {**self.environment, "OPTIONS": " ".join(self.options)}
-        heading = "# Ansible writes this file from its inventory, and replaces any change that is made here.\n"
-        return heading + "".join(f"{name}='{value}'\n" for name, value in variables.items())
+        return HEADING + "".join(f"{name}='{value}'\n" for name, value in variables.items())
 
 
 def without_url(text: str) -> str:
     """An environment file as a diff may show it."""
     return "".join(line for line in text.splitlines(keepends=True) if URL_VARIABLE not in line)
+
+
+class SettingsFile:
+    """A unit's environment file, as it is and as the inventory wants it."""
+
+    def __init__(self, path: Path, settings: Settings) -> None:
+        self._path: Path = path
+        self._text: str = settings.text
+
+    @property
+    def present_text(self) -> str:
+        return self._path.read_text(errors="replace") if self._path.exists() else ""
+
+    @property
+    def is_written(self) -> bool:
+        return self.present_text == self._text and self._path.stat().st_mode & 0o077 == 0
+
+    @property
+    def differences(self) -> list[dict[str, str]]:
+        """In the form of Ansible's `diff`."""
+        if self.present_text == self._text:
+            return []
+        headers = {"before_header": str(self._path), "after_header": str(self._path)}
+        return [{**headers, "before": without_url(self.present_text), "after": without_url(self._text)}]
+
+    def write(self) -> None:
+        """Only root can read the file, because systemd reads it for the service."""
+        if self.is_written:
+            return
+        draft = self._path.with_name(self._path.name + ".new")
+        draft.unlink(missing_ok=True)
+        with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w") as file:
+            file.write(self._text)
+            file.flush()
+            os.fsync(file)
+        draft.replace(self._path)
 
 
 class Attester:
@@ -152,21 +188,16 @@ class Attester:
     # The service.
 
     def _provide_service(self) -> None:
-        path, text = self._settings_file, self._settings.text
-        present = path.read_text(errors="replace") if path.exists() else ""
-        is_written = present == text and path.stat().st_mode & 0o077 == 0
+        file = SettingsFile(self._settings_file, self._settings)
         is_running = self._host.is_active(ATTESTER) and ATTESTER not in self._host.outdated_services()
-        if is_written and is_running and self._host.is_enabled(ATTESTER):
+        if file.is_written and is_running and self._host.is_enabled(ATTESTER):
             return
         self._check()
         self.has_changed = True
-        if present != text:
-            headers = {"before_header": str(path), "after_header": str(path)}
-            self.differences.append({**headers, "before": without_url(present), "after": without_url(text)})
+        self.differences += file.differences
         if self._is_dry_run:
             return
-        if not is_written:
-            self._write_settings()
+        file.write()
         self._host.require("systemctl", "enable", ATTESTER)
         if failure := self._host.restart(ATTESTER):
             raise Refusal(failure)
@@ -199,13 +230,3 @@ class Attester:
             )
             heading = "The attester could not work with these settings, so they were not written."
             raise Refusal("\n".join([heading, *obstacles, advice]))
-
-    def _write_settings(self) -> None:
-        """Only root can read the file, because systemd reads it for the service."""
-        draft = self._settings_file.with_name(self._settings_file.name + ".new")
-        draft.unlink(missing_ok=True)
-        with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w") as file:
-            file.write(self._settings.text)
-            file.flush()
-            os.fsync(file)
-        draft.replace(self._settings_file)

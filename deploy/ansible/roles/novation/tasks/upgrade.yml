@@ -19,3 +19,12 @@
   novation_restart:
     timeout: "{{ novation_timeout }}"
     allow_stall: "{{ novation_allow_stall }}"
+
+- name: Look for the vault's watcher and payer
+  ansible.builtin.stat:
+    path: /opt/novation-vault/bin/novation-vault
+  register: _novation_vault_program
+
+- name: Take them to the new release too
+  ansible.builtin.include_tasks: vault-programs.yml
+  when: _novation_vault_program.stat.exists

@@ -1,5 +1,5 @@
-# Runs on all hosts at once, because an attester keeps no state and its restart only delays attestations for a moment.
-# The module hides the URL by itself. `no_log` on the task would hide its refusals too.
+# Runs on all hosts at once, because these services keep no state, and a restart takes seconds of a dispute period.
+# The modules hide the URL by themselves. `no_log` on a task would hide its refusals too.
 - name: Set up the vault's attester
   novation_attester:
     own_key: "{{ _novation_key }}"
@@ -15,6 +15,29 @@
   ansible.builtin.debug:
     msg: "{{ _novation_attester.notes }}"
   when: _novation_attester.notes | default([]) | length > 0
+
+- name: Provide the vault's programs
+  ansible.builtin.include_tasks: vault-programs.yml
+  when: (_novation_has_watcher or _novation_has_payer) and _novation_key is defined
+
+- name: Set up the vault's watcher and payer
+  novation_vault_service:
+    program: "{{ item }}"
+    wanted: "{{ _novation_has_watcher if item == 'watch' else _novation_has_payer }}"
+    vault: "{{ novation_vault }}"
+    ethereum: "{{ novation_ethereum }}"
+    ethereum_chain: "{{ novation_ethereum_chain }}"
+    options: "{{ novation_vault_watch_options if item == 'watch' else novation_vault_pay_options }}"
+  loop: [watch, pay]
+  register: _novation_vault_services
+  when: _novation_serves_vault and _novation_key is defined
+
+- name: Say what the watcher and the payer still need
+  ansible.builtin.debug:
+    msg: "{{ _novation_notes }}"
+  vars:
+    _novation_notes: "{{ _novation_vault_services.results | default([]) | map(attribute='notes', default=[]) | flatten }}"
+  when: _novation_notes | length > 0
 
 - name: Say what the vault still needs  # noqa: run-once[task]
   ansible.builtin.debug:

@@ -19,6 +19,12 @@ _novation_has_chain: "{{ _novation_host.chain != '' or _novation_joined.chain is
 
 _novation_has_feeder: "{{ _novation_role == 'validator' and novation_feeder | bool }}"
 _novation_has_attester: "{{ _novation_role == 'validator' and novation_vault != '' }}"
+# The keys of a watcher and a payer are made before the vault is deployed, because its deployment names the freeze keys.
+_novation_serves_vault: "{{ _novation_role == 'validator' and (novation_vault != '' or _novation_genesis_file | novation_has_vault) }}"
+_novation_has_watcher: "{{ _novation_serves_vault and novation_vault_watcher | bool }}"
+_novation_has_payer: "{{ _novation_serves_vault and inventory_hostname == groups | novation_payer(novation_vault_payer) }}"
+# The release that the host has, or gets in this run.
+_novation_version: "{{ _novation_file.version if _novation_file is defined else _novation_host.version }}"
 _novation_units:
   novation.service: true
   novation-oracle.service: "{{ _novation_has_feeder }}"
