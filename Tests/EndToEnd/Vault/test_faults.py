@@ -8,7 +8,7 @@ from local_chain import USD
 from signed_proofs import little
 from vault_ethereum import PAID, new_wallet
 from vault_network import VaultNetwork
-from vault_processes import Service, eventually
+from vault_processes import Service, eventually, eventually
 
 
 class OrdinaryFaultTests(unittest.TestCase):
@@ -57,19 +57,21 @@ class OrdinaryFaultTests(unittest.TestCase):
 
     def test_deposits_and_payments_go_on_while_a_validator_is_down_and_after_it_is_replaced(self) -> None:
         net = self.net
-        identity = net.house.identity()
         lost = net.house.validators[-1]
         lost.kill()
         net.attesters[lost].wait_for_problem("node")
         self.deposit_and_withdraw()
 
         net.replace(lost)
+        payer = net.start_payer()
+        self.addCleanup(payer.kill)
+        eventually("the succession", lambda: tuple(net.vault.functions.network().call()) == net.house.identity())
+        payer.terminate()
         # With one of the old attesters away, there is a quorum only if the new one counts.
         resting = net.attesters[net.house.validators[1]]
         resting.terminate()
         self.addCleanup(resting.start)
         self.deposit_and_withdraw()
-        self.assertEqual(tuple(net.vault.functions.network().call()), identity)
         self.assertEqual(net.vault.logs("Announced"), [])
 
     def test_the_vault_refuses_an_altered_proof(self) -> None:

@@ -45,13 +45,12 @@ class Lapse:
             # The limit would cover it, but for Alice's payment.
             self.over_limit: Proof = house.proof(house.withdraw("whale", 600, self.wallets["whale"]))
             vault.request_and_pay(self.paid)
-            for proof in (self.blacklisted, self.over_limit):
-                vault.request(proof)
-            advance_clock(net.chain, vault.progress(self.over_limit))
+            vault.request(self.blacklisted)
+            advance_clock(net.chain, vault.progress(self.blacklisted))
             self.refusals: dict[Proof, str | None] = {
                 self.blacklisted: vault.pay_refusal(self.blacklisted),
                 self.malformed: vault.request_refusal(self.malformed),
-                self.over_limit: vault.pay_refusal(self.over_limit),
+                self.over_limit: vault.request_refusal(self.over_limit),
             }
         self.at_first: Books = self.books()
 
@@ -178,7 +177,7 @@ class UnpaidWithdrawalTests(unittest.TestCase):
     def test_a_withdrawal_beyond_the_daily_limit_is_refunded_and_its_proof_is_dead(self) -> None:
         self.assertEqual(lapse.refusals[lapse.over_limit], "daily limit")
         self.assert_refunded("whale")
-        self.assert_dead(lapse.over_limit)
+        self.assertEqual(lapse.net.vault.request_refusal(lapse.over_limit), "too late")
 
     def test_nothing_is_refunded_while_ethereum_does_not_finalize(self) -> None:
         self.assertEqual(len(lapse.at_first.open_withdrawals), 4)
