@@ -218,6 +218,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The account."
@@ -493,6 +494,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The instrument."
@@ -775,6 +777,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The order."
@@ -905,6 +908,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The withdrawal."
@@ -1196,6 +1200,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The record of the last 30 days (DSR-5 to DSR-8 in docs/spec/market/clearing/margin.md)."
@@ -1227,6 +1232,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The state of sealing."
@@ -1414,6 +1420,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The book. Its proof has the records of the book, of every seat and of the sheet."
@@ -1449,6 +1456,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The seat. One that has been paid out is removed."
@@ -1478,6 +1486,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The sheet."
@@ -1595,6 +1604,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The block."
@@ -1625,6 +1635,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
       responses:
         "200":
           description: "The receipt. Rejected transactions have one too. An envelope that is queued or locked has the status queued."
@@ -1654,6 +1665,7 @@ paths:
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
         - $ref: "#/components/parameters/Proof"
+        - $ref: "#/components/parameters/KnownGroupKey"
         - $ref: "#/components/parameters/Votes"
       responses:
         "200":
@@ -1809,6 +1821,7 @@ paths:
       description: "Submission is idempotent: the same bytes execute at most once, and a retry returns the original receipt."
       parameters:
         - $ref: "#/components/parameters/Wait"
+        - $ref: "#/components/parameters/KnownGroupKey"
         - $ref: "#/components/parameters/Timeout"
       requestBody:
         required: true
@@ -2367,6 +2380,13 @@ components:
         type: integer
         minimum: 1
         maximum: 60000
+    KnownGroupKey:
+      name: Known-Group-Key
+      in: header
+      required: false
+      description: "The newest group key that the client knows. A proof then lacks the successions that lead to it. Any other value is ignored."
+      schema:
+        type: string
     Proof:
       name: proof
       in: query
@@ -3207,6 +3227,11 @@ components:
         earlierReceipt:
           description: "In place of `receipt`, if the `receipt`'s block has no certificate of its own."
           $ref: "#/components/schemas/ReceiptInclusion"
+        successions:
+          description: "The certified successions that lead to `groupKey`, oldest first, without those up to the request's `Known-Group-Key`. Absent if there are none."
+          type: array
+          items:
+            $ref: "#/components/schemas/Hex"
         consistency:
           description: "Present only in the response to a read, and not in a proof."
           $ref: "#/components/schemas/Consistency"

@@ -475,6 +475,7 @@ class Certificate(Model):
     epoch: int
     view: int
     certificate: str | None = None
+    successions: list[str] = field(default_factory=list)
     consistency: str | None = field(default=None, compare=False)
 
 
