@@ -220,7 +220,7 @@ area("CLI") {
   // Orders, accounts, keys, queries, swaps, links, shards, private books and the vault
   module("TraderCommands", uses: shared + ["BookWallet", "InterchainServices", "VaultServices"], .unoptimised)
   // Nodes, validators, risk, maintenance, devnets and benchmarks
-  module("OperatorCommands", uses: shared + ["Benchmarks", "Feeder", "Reports"], .unoptimised)
+  module("OperatorCommands", uses: shared + ["Benchmarks", "Feeder", "Reports", "VaultServices"], .unoptimised)
   // The entry point and the manual pages
   module("novation", uses: ["OperatorCommands", "TraderCommands"], .unoptimised, as: .executable)
 }

@@ -55,11 +55,14 @@ public enum EthereumRPC {
   }
 
   /// EIP-1898 lets a call name its block by the hash.
-  public static func callRequest(to contract: EthereumAddress, data: [UInt8], at block: EthereumHash) -> [UInt8] {
+  public static func callRequest(
+    to contract: EthereumAddress, data: [UInt8], at block: EthereumHash, from sender: EthereumAddress? = nil
+  ) -> [UInt8] {
     // The specification calls the field `input`, and older nodes know only `data`. All take both if they are equal.
     let input = JSONValue.string(text(of: data))
-    let call: JSONValue = ["to": .string(text(of: contract.bytes)), "input": input, "data": input]
-    return request("eth_call", [call, ["blockHash": .string(text(of: block.bytes))]])
+    var call: [String: JSONValue] = ["to": .string(text(of: contract.bytes)), "input": input, "data": input]
+    call["from"] = sender.map { .string(text(of: $0.bytes)) }
+    return request("eth_call", [.object(call), ["blockHash": .string(text(of: block.bytes))]])
   }
 
   /// Bytes as Ethereum writes them.

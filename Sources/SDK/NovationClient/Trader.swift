@@ -23,6 +23,8 @@ public struct Trader: Sendable {
   public var isStrict: Bool = true
   /// Whether to sign a price that is far from the mark.
   public var allowsFarPrices: Bool = false
+  /// On a network with a vault, a strict trader signs a withdrawal only if this vault could pay it.
+  public var vault: Vault?
 
   private let node: NodeClient
   private let key: TradingKey
@@ -42,10 +44,12 @@ public struct Trader: Sendable {
   public var address: String { accountID.address }
 
   /// Compares the prices with the marks, and throws `invalid` for one that looks mistyped. Call it
-  /// before `sign`, which can read neither marks nor the key to which a withdrawal's destination is encrypted.
+  /// before `sign`, which can read neither marks, nor the vault, nor the key to which a withdrawal's destination is encrypted.
   public func check(_ actions: [TradeAction]) async throws(NovationError) {
     try await readCustodian(for: actions)
-    try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false)
+    let parsed = try parse(actions, .allOrNothing)
+    try await checkWithdrawals(parsed.actions)
+    try await checkPrices(parsed.actions, clientID: nil, isSealed: false)
   }
 
   /// Signs a transaction that expires in 30 seconds. Nothing is sent or read, so a price needs a mark that `check` or
@@ -63,6 +67,9 @@ public struct Trader: Sendable {
       try parsed.requireDecidedTriggers(because: "`sign` cannot read the account")
       try prices?.checkFromMemory(
         parsed.actions, of: accountID, signer: key.key.publicKey, clientID: clientID, advice: "call `check` first")
+      if let (vault, withdrawals) = try vaultWithdrawals(in: parsed.actions) {
+        try vault.checkFromMemory(withdrawals, terms: node.terms, advice: "call `check` first")
+      }
     } catch {
       throw .invalid(error.description)
     }
@@ -80,6 +87,7 @@ public struct Trader: Sendable {
     let entered = try await suitedToNetwork(named, isSealed: false)
     let parsed = try await withKeptProtections(try await withExitDefaults(entered, isSealed: false))
     try await checkDeposits(actions)
+    try await checkWithdrawals(parsed.actions)
     try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
     return noting(receipt, of: parsed.actions)
@@ -202,6 +210,27 @@ public struct Trader: Sendable {
     } catch {
       throw error.code == .unreachable ? .unreachable(error.message) : .invalid(error.description)
     }
+  }
+
+  private func checkWithdrawals(_ actions: [Action]) async throws(NovationError) {
+    do throws(CommandFailure) {
+      guard let (vault, withdrawals) = try vaultWithdrawals(in: actions) else { return }
+      try await vault.check(withdrawals, terms: node.terms)
+    } catch {
+      throw error.code == .unreachable ? .unreachable(error.message) : .invalid(error.description)
+    }
+  }
+
+  /// Nil if there is nothing to check.
+  private func vaultWithdrawals(in actions: [Action]) throws(CommandFailure) -> (VaultGuard, [VaultGuard.Withdrawal])? {
+    let withdrawals = VaultGuard.withdrawals(in: actions, terms: node.terms)
+    guard isStrict, !withdrawals.isEmpty else { return nil }
+    guard let vault else {
+      throw CommandFailure(
+        .failed, "only the vault can tell whether it would pay this withdrawal",
+        hint: "set the trader's vault, or its isStrict to false")
+    }
+    return (vault.withdrawalGuard, withdrawals)
   }
 
   private func readCustodian(for actions: [TradeAction]) async throws(NovationError) {

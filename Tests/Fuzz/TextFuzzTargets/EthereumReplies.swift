@@ -1,9 +1,9 @@
 // What the vault's attester reads from an Ethereum node: blocks, errors and the vault's report.
 
+import Client
 import Ethereum
 import FuzzTargets
 import Primitives
-import VaultServices
 
 extension FuzzTarget {
   static let ethereum: [FuzzTarget] = [

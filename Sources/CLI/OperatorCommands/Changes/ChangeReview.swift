@@ -51,8 +51,11 @@ struct ChangeReview {
       return set.objections(toOperatorKey: key, of: identity)
     case .upgrade(let upgrade):
       let status = try await api.read(StatusDocument.self, at: RequestPath("status"), timeout: timeout)
-      return UpgradeReview(upgrade, roster: roster, scheduled: status.upgrade?.from, blockTime: await blockTime())
-        .objections(isProposal: isProposal)
+      // The vault comes first, so that nobody overrides its objection while reading only another.
+      let vault = try await VaultUpgradeReview(api: api, timeout: timeout)
+        .objections(toUpgradeFrom: status.protocolVersion, to: upgrade.version)
+      let review = UpgradeReview(upgrade, roster: roster, scheduled: status.upgrade?.from, blockTime: await blockTime())
+      return vault + review.objections(isProposal: isProposal)
     case .timedUpgrade(let upgrade):
       return TimedUpgradeReview(upgrade, roster: roster, now: await time(of: roster.height))
         .objections(isProposal: isProposal)

@@ -55,7 +55,8 @@ struct WithdrawCommand: AsyncParsableCommand {
       The amount is debited immediately. Once the withdrawal is authorised, `novation query withdrawal NUMBER \
       --proof --json` prints the proof that the custodian needs to pay it. Large withdrawals are authorised after \
       a delay. An unpaid withdrawal is refunded. The destination is encrypted, so that only the custodian can read \
-      it. If the network has a vault, it is a public Ethereum address; see `novation vault claim`.
+      it. If the network has a vault, it is a public Ethereum address, and the vault that NOVATION_VAULT and \
+      NOVATION_ETHEREUM name is asked first whether it could pay; see `novation vault claim`.
 
         novation withdraw --amount 500 --destination "DE02 1203 0000 0000 2020 51" --key alice
         novation withdraw cancel 7 --key alice
@@ -98,7 +99,9 @@ struct WithdrawCommand: AsyncParsableCommand {
         let request = try WithdrawalRequest(
           of: amount.value, to: destination, source: source, isPublic: isPublic, terms: terms)
         let cipher = request.isEncrypted ? try await signing.submit.destinationCipher(for: key) : nil
-        return [try request.action(cipher: cipher, clientID: clientId)]
+        let actions = [try request.action(cipher: cipher, clientID: clientId)]
+        try await signing.submit.checkVaultWithdrawals(in: actions, terms: terms)
+        return actions
       }
     }
   }

@@ -91,6 +91,7 @@ struct SubmitCommand: AsyncParsableCommand {
     }
     try await options.depositGuard?.check(document["actions"]?.array ?? [])
     try MisleadingValues.refuse(in: document)
+    try await options.checkVaultWithdrawals(in: actions.actions, terms: terms)
     try await options.report(
       try await options.submit(
         actions.actions, key: opened,

@@ -13,37 +13,17 @@ import Primitives
 import VaultServices
 import Wire
 
-/// One transaction to send, with no ether.
-private struct CallDocument: Encodable {
-  let function: String
-  let to: String
-  let data: String
-  let chainId: UInt64
-
-  init(_ call: VaultCall, on contract: VaultContract) {
-    function = call.function
-    to = call.contract.description
-    data = EthereumRPC.text(of: call.data)
-    chainId = contract.ethereumChain
-  }
-
-  /// The data stays on one line however narrow the screen is, so that it can be copied.
-  func show(step: Int, _ purpose: String) {
-    Terminal.output.line("\n\(step). \(purpose)\nto    \(to)\ndata  \(data)")
-  }
-}
-
 extension VaultContract {
-  /// The vault at the newest block. Throws unless it accepts this network's deposits and proofs.
-  fileprivate func currentReport(for terms: NetworkTerms, withdrawals: [EthereumHash] = []) async throws -> (
+  fileprivate static let resumed: CommandFailure = CommandFailure(
+    .failed, "the network has resumed, and the vault does not accept it yet", hint: "see `novation vault status`")
+
+  /// The vault at the newest block. Throws unless it accepts this network's proofs.
+  func currentReport(for terms: NetworkTerms, withdrawals: [EthereumHash] = []) async throws -> (
     EthereumBlock, VaultReport
   ) {
     let block = try await block(.latest)
     let report = try await report(at: block, withdrawals: withdrawals)
-    guard try VaultBinding(of: report, to: terms) == .current else {
-      throw CommandFailure(
-        .failed, "the network has resumed, and the vault does not accept it yet", hint: "see `novation vault status`")
-    }
+    guard try VaultBinding(of: report, to: terms) == .current else { throw Self.resumed }
     return (block, report)
   }
 }
@@ -88,10 +68,11 @@ extension VaultCommand {
       let contract = try vault.open()
       let (chain, token) = try await prepare(contract, for: id)
       let units = UInt64(amount.value)
-      let approval = CallDocument(.approve(units, of: token, for: contract.address), on: contract)
-      let deposit = CallDocument(.deposit(units, for: id, on: chain, to: contract.address), on: contract)
+      let approval = CallDocument(.approve(units, of: token, for: contract.address), onChain: vault.ethereumChain)
+      let deposit = CallDocument(
+        .deposit(units, for: id, on: chain, to: contract.address), onChain: vault.ethereumChain)
       if json.json { return Terminal.output.line(JSONText.render(["calls": [approval, deposit]])) }
-      Terminal.output.line("Send these from your wallet on Ethereum's chain \(contract.ethereumChain), with no ether.")
+      Terminal.output.line("Send these from your wallet on Ethereum's chain \(vault.ethereumChain), with no ether.")
       approval.show(step: 1, "Let the vault take \(amount) USDC.")
       deposit.show(step: 2, "Deposit them for \(id.address).")
       Terminal.output.line("\nThe account is credited about 15 minutes later, once Ethereum has finalized the deposit.")
@@ -104,8 +85,13 @@ extension VaultCommand {
       api.suggestsLocalReads = false
       let patience = timeout.timeout.duration
       let terms = try await NetworkTerms.load(from: api, timeout: patience)
-      let (_, report) = try await contract.currentReport(for: terms)
-      try report.requireOpen()
+      let block = try await contract.block(.latest)
+      let report = try await contract.report(at: block)
+      let binding = try VaultBinding(of: report, to: terms)
+      let takesDeposits = try await contract.takesDeposits(given: report, at: block)
+      // A chain that is only announced needs a frozen vault whose guardian has opened deposits.
+      guard binding == .current || (report.isFrozen && takesDeposits) else { throw VaultContract.resumed }
+      if !takesDeposits { try report.requireOpen() }
       // This fails while the network has no quorum, and could not credit the deposit.
       let head = try await api.head(timeout: patience)
       let names = [RecordName(ClearingTable.accounts, AccountKey(id)), .totals]
@@ -134,7 +120,7 @@ extension VaultCommand {
       let id: String
       /// unrequested | requested | paid
       var state: String
-      /// When the dispute period ends, once it has begun.
+      /// From when it can be paid, once it is requested.
       @Nullable var readyAt: String?
       var calls: [CallDocument] = []
     }
@@ -155,7 +141,7 @@ extension VaultCommand {
       let (block, report) = try await contract.currentReport(for: terms, withdrawals: [id])
 
       var document = Document(withdrawal: number, id: EthereumRPC.text(of: id.bytes), state: "paid", readyAt: nil)
-      let pay = CallDocument(.pay(id, at: contract.address), on: contract)
+      let pay = CallDocument(.pay(id, at: contract.address), onChain: vault.ethereumChain)
       if report.progress != [.paid] { try requirePayable(proof.record, by: report, at: block) }
       switch report.progress[0] {
       case .paid: break
@@ -165,15 +151,16 @@ extension VaultCommand {
         document.calls = [pay]
       case .unrequested:
         let request = VaultCall.request(proof, at: contract.address)
-        if let reason = try await contract.refusal(of: request, at: block) {
+        if let reason = try await contract.refusal(of: request.data, at: block) {
           throw CommandFailure(.failed, "the vault refuses withdrawal \(number): \(reason)", hint: Self.hints[reason])
         }
         document.state = "unrequested"
-        document.calls = [CallDocument(request, on: contract), pay]
+        document.calls = [CallDocument(request, onChain: vault.ethereumChain), pay]
       }
       progress.finish()
-      if !document.calls.isEmpty, proof.record.amount > report.allowance {
-        Terminal.warn("the vault's daily limit lets it pay only \(Self.usd(report.allowance)) at present")
+      if report.progress == [.unrequested], proof.record.amount > report.allowance {
+        let allowance = Self.usd(report.allowance)
+        Terminal.warn("the vault's daily limit lets it pay only \(allowance) at present, so step 2 has to wait longer")
       }
       if json.json { return Terminal.output.line(JSONText.render(document)) }
       show(document, of: proof.record, report)
@@ -184,7 +171,8 @@ extension VaultCommand {
     private static let hints: [String: String] = [
       "too late": refund, "bad destination": refund, "another source": "check --vault",
       "unsuitable header": "try again in a few seconds",
-      "bad signature": "the vault may not have the network's group key; see `novation vault status`",
+      "bad signature": "the vault may not have the network's group key; see `novation vault follow`",
+      "daily limit": "too many withdrawals are waiting, so \(refund)",
     ]
 
     private static func usd(_ amount: Amount) -> String { HumanText.decimal(money(amount)) + " USD" }

@@ -14,14 +14,14 @@ struct VaultCommand: AsyncParsableCommand {
     discussion: """
       The vault is a contract that holds the network's money. It numbers deposits, which the validators' attesters \
       then credit, and it pays withdrawals against the network's own proofs. These commands hold no Ethereum key: \
-      `deposit` and `claim` print calls for your own wallet.
+      `deposit`, `claim` and `follow` print calls for your own wallet.
 
         export NOVATION_VAULT=0x... NOVATION_ETHEREUM=http://127.0.0.1:8545
         novation vault deposit --account alice --amount 500
         novation withdraw --amount 300 --destination 0x... --key alice
         novation vault claim 7
       """,
-    subcommands: [Status.self, Deposit.self, Claim.self, Attest.self])
+    subcommands: [Status.self, Deposit.self, Claim.self, Follow.self, Attest.self])
 
   struct Attest: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(

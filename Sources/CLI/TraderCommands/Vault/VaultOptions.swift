@@ -1,14 +1,14 @@
 // Which vault a command means, and through which Ethereum node it reads it.
 
 import ArgumentParser
+import Client
+import CommandKit
 import Ethereum
-import Glibc
 import Platform
-import VaultServices
 
 struct VaultOptions: ParsableArguments {
-  private static let addressVariable: String = "NOVATION_VAULT"
-  private static let urlVariable: String = "NOVATION_ETHEREUM"
+  private static let addressVariable: String = VaultVariables.address
+  private static let urlVariable: String = VaultVariables.url
 
   @Option(
     help: ArgumentHelp("The vault's address on Ethereum; \(addressVariable) sets the default.", valueName: "address"))
@@ -41,7 +41,7 @@ struct VaultOptions: ParsableArguments {
     text: String, origin: String
   ) {
     if let given { return (given, option) }
-    guard let inherited = getenv(variable).map({ String(cString: $0) }), !inherited.isEmpty else {
+    guard let inherited = VaultVariables.value(of: variable) else {
       throw ValidationError("Give \(option), or set \(variable).")
     }
     return (inherited, variable)

@@ -16,8 +16,8 @@ extension VaultCommand {
       commandName: "status", abstract: "Compare the vault's reserves with the network's books.",
       discussion: """
         Allows for deposits that are not yet credited, and payments that are not yet booked. Exits with 1 if the \
-        vault has less than the books hold, if the books have a deposit that the vault lacks, or if the Ethereum \
-        node is too far behind to tell.
+        vault has less than the books hold, if the books have a deposit that the vault lacks, if the vault has \
+        a group key that the network never had, or if the Ethereum node is too far behind to tell.
         """)
 
     @OptionGroup var vault: VaultOptions
@@ -26,8 +26,8 @@ extension VaultCommand {
 
     func run() async throws {
       let contract = try vault.open()
-      let (survey, warnings) = try await compare(contract)
-      let document = VaultStatusDocument(contract.address, survey, warnings)
+      let (survey, warnings, takesDeposits) = try await compare(contract)
+      let document = VaultStatusDocument(contract.address, survey, warnings, takesDeposits: takesDeposits)
       let failure = warnings.first { $0.subject.isGrave || $0.subject == .behind }
       if json.json {
         Terminal.output.line(JSONText.render(document))
@@ -40,7 +40,7 @@ extension VaultCommand {
       if let failure { throw CommandFailure(.failed, failure.reason, hint: failure.advice) }
     }
 
-    private func compare(_ contract: VaultContract) async throws -> (VaultSurvey, [VaultWarning]) {
+    private func compare(_ contract: VaultContract) async throws -> (VaultSurvey, [VaultWarning], takesDeposits: Bool) {
       let progress = Progress("reading the vault")
       defer { progress.finish() }
       var api = socket.api
@@ -48,8 +48,8 @@ extension VaultCommand {
       let survey = try await VaultSurvey(contract, api, from: .latest) { progress.update("\($0) withdrawals") }
       let warnings = VaultWarning.all(
         in: survey, finalizedSeconds: try? await contract.block(.finalized).seconds,
-        groupKey: try await Standing.groupKey(at: api))
-      return (survey, warnings)
+        key: try await VaultKey.read(of: contract, in: survey, at: api))
+      return (survey, warnings, try await contract.takesDeposits(given: survey.report, at: survey.latest))
     }
   }
 }
@@ -72,6 +72,7 @@ private struct VaultStatusDocument: Encodable {
   let chainId: String
   let groupKey: String
   let frozen: Bool
+  let takesDeposits: Bool
   @Nullable var successor: String?
   @Nullable var announced: Announcement?
   let dailyLimit: String
@@ -89,7 +90,7 @@ private struct VaultStatusDocument: Encodable {
   let nextDeposit: UInt64
   let warnings: [String]
 
-  init(_ address: EthereumAddress, _ survey: VaultSurvey, _ warnings: [VaultWarning]) {
+  init(_ address: EthereumAddress, _ survey: VaultSurvey, _ warnings: [VaultWarning], takesDeposits: Bool) {
     let report = survey.report
     func figure(_ amount: Int128?) -> Nullable<String> {
       Nullable(wrappedValue: amount.map { money(Amount(clamping: $0)) })
@@ -102,6 +103,7 @@ private struct VaultStatusDocument: Encodable {
     chainId = report.network.chain.hex
     groupKey = report.network.groupKey.hex
     frozen = report.isFrozen
+    self.takesDeposits = takesDeposits
     _successor = Nullable(wrappedValue: report.successor?.description)
     _announced = Nullable(
       wrappedValue: report.announcement.map {
@@ -127,8 +129,9 @@ private struct VaultStatusDocument: Encodable {
     func usd(_ amount: String?) -> String? { amount.map { HumanText.decimal($0) + " USD" } }
     var facts = Facts()
     facts.add("vault", vault)
+    let frozenState = takesDeposits ? "frozen, but open to deposits" : "frozen"
     facts.add(
-      "state", TextTable.Cell(successor != nil ? "replaced" : frozen ? "frozen" : "open", frozen ? .red : .green))
+      "state", TextTable.Cell(successor != nil ? "replaced" : frozen ? frozenState : "open", frozen ? .red : .green))
     facts.add("balance", money: usd(balance))
     facts.add("deposits not yet credited", money: usd(depositsUnderWay))
     facts.add("payouts not yet booked", money: usd(payoutsUnderWay))

@@ -12,6 +12,8 @@ struct AttesterPass {
   let attestations: [Attestation]
   /// Deposits that are finalized but not credited.
   let waitingDeposits: UInt64
+  /// Whether more of them are waiting than one pass can attest.
+  let hasBacklog: Bool
 
   init(_ vault: VaultContract, _ api: NodeAPI) async throws(CommandFailure) {
     survey = try await VaultSurvey(vault, api, from: .finalized)
@@ -19,6 +21,7 @@ struct AttesterPass {
     guard survey.report.depositCount >= holdings.deposits.next else {
       attestations = survey.settlements
       waitingDeposits = 0
+      hasBacklog = false
       return
     }
     let finalized = try await vault.report(at: survey.start, firstDeposit: holdings.deposits.next)
@@ -29,5 +32,6 @@ struct AttesterPass {
     let beyondReport =
       Int128(finalized.depositCount) - Int128(holdings.deposits.next) + 1 - Int128(finalized.deposits.count)
     waitingDeposits = UInt64(clamping: Int128(deposits.count) + max(0, beyondReport))
+    hasBacklog = beyondReport > 0
   }
 }

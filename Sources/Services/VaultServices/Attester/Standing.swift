@@ -1,15 +1,11 @@
-// What a key may attest for, and the key with which the network signs.
+// What a key may attest for.
 
 import APIModel
-public import Client
-public import Platform
-public import Primitives
+import Client
+import Platform
+import Primitives
 
-public enum Standing {
-  private struct Status: Decodable {
-    let groupKey: String?
-  }
-
+enum Standing {
   private static let timeout: Duration = .seconds(10)
 
   /// False for a standby's key, which must wait for a seat. Throws for a key that is nobody's.
@@ -25,10 +21,5 @@ public enum Standing {
     throw CommandFailure(
       .failed, "the key \(key.hex) attests for no validator and no standby",
       hint: "name it with `novation validator attestation-key set`")
-  }
-
-  /// Nil until the validators have made one.
-  public static func groupKey(at api: NodeAPI) async throws(CommandFailure) -> PublicKey? {
-    try await api.read(Status.self, at: RequestPath("status"), timeout: timeout).groupKey.flatMap { PublicKey(hex: $0) }
   }
 }

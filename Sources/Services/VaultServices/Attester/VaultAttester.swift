@@ -4,7 +4,8 @@
 // never can be. It keeps no state. Each pass reads the vault and the books again and sends what is missing, so it may be killed
 // at any moment. A pass that cannot read everything sends nothing.
 
-import Client
+import ClearingModel
+public import Client
 import Ethereum
 import Logging
 public import Platform
@@ -15,11 +16,8 @@ public import ServiceRuntime
 public struct VaultAttester: Sendable {
   private static let name: String = "vault attester"
   private static let subject: String = "vault"
-  /// How often an idle attester looks at its key's seat and at the group key.
+  /// How often an idle attester looks at its key's seat.
   private static let standingInterval: Instant = Duration64.minute
-  /// With very many open withdrawals a pass burdens the node. The pause is therefore this many times as long as its reads took.
-  private static let restFactor: Instant = 4
-  private static let restMax: Instant = Duration64.minute
   private static let passTimeMax: Instant = 10 * Duration64.minute
 
   private let vault: VaultContract
@@ -54,14 +52,14 @@ public struct VaultAttester: Sendable {
         health.report("key", error)
       }
       let pass = try await AttesterPass(vault, api)
-      raiseWarnings(
-        about: pass.survey, finalized: pass.survey.start, groupKey: try await Standing.groupKey(at: api), health)
+      let vaultKey = try await VaultKey.read(of: vault, in: pass.survey, at: api)
+      raiseWarnings(about: pass.survey, finalized: pass.survey.start, key: vaultKey, health)
     }
   }
 
   private func work(in runtime: ServiceRuntime) async throws {
     var sender = AttestationSender(key: key, log: runtime.log)
-    var groupKey: PublicKey?
+    var pace = AttesterPace(interval: interval)
     var hasSeat = false
     var nextStandingCheck: Instant = 0
     let retries = min(interval, Duration64.second)...interval
@@ -74,7 +72,6 @@ public struct VaultAttester: Sendable {
         runtime.publish(status: Self.status(after: pass, hasSeat: hasSeat), metrics: metrics)
       }
       let api = nodes.api
-      let began = Clock.monotonic
       let found: AttesterPass
       do {
         found = try await AttesterPass(vault, api)
@@ -84,36 +81,35 @@ public struct VaultAttester: Sendable {
         survey = try? await VaultSurvey(vault, api, from: .latest)
         guard let survey else { throw error }
         finalized = try? await vault.block(.finalized)
-        raiseWarnings(about: survey, finalized: finalized, groupKey: groupKey, runtime.health)
-        try await Task.sleep(for: .nanoseconds(Self.rest(since: began)))
+        let vaultKey = try? await VaultKey.read(of: vault, in: survey, at: api)
+        raiseWarnings(about: survey, finalized: finalized, key: vaultKey, runtime.health)
+        try await Task.sleep(for: .nanoseconds(AttesterPace.rest(afterReading: survey.booksTime)))
         throw error
       }
-      let rest = Self.rest(since: began)
       survey = found.survey
       finalized = found.survey.start
       pass = found
 
-      // A key that is not the vault's is read again in each pass, because the guardian may just have named the next.
-      let isDue = Clock.monotonic >= nextStandingCheck
-      if isDue || groupKey != found.survey.report.network.groupKey { groupKey = try await Standing.groupKey(at: api) }
-      raiseWarnings(about: found.survey, finalized: found.survey.start, groupKey: groupKey, runtime.health)
-      if isDue || !found.attestations.isEmpty {
+      let vaultKey = try await VaultKey.read(of: vault, in: found.survey, at: api)
+      raiseWarnings(about: found.survey, finalized: found.survey.start, key: vaultKey, runtime.health)
+      if Clock.monotonic >= nextStandingCheck || !found.attestations.isEmpty {
         nextStandingCheck = 0
         hasSeat = try await Standing.hasSeat(key.publicKey, at: api)
         nextStandingCheck = Clock.monotonic + Self.standingInterval
       }
       if hasSeat { try await sender.send(found.attestations, terms: found.survey.terms, to: api) }
-      return .after(max(interval, rest))
+      return .after(
+        pace.pause(
+          booksTime: found.survey.booksTime, nextDeposit: found.survey.holdings.deposits.next,
+          hasBacklog: found.hasBacklog, now: Clock.monotonic))
     }
   }
 
-  private static func rest(since began: Instant) -> Instant { min(restFactor * (Clock.monotonic - began), restMax) }
-
   /// None of them stops the attester. The books can only become right again if it goes on.
   private func raiseWarnings(
-    about survey: VaultSurvey, finalized: EthereumBlock?, groupKey: PublicKey?, _ health: ServiceHealth
+    about survey: VaultSurvey, finalized: EthereumBlock?, key: VaultKey?, _ health: ServiceHealth
   ) {
-    let warnings = VaultWarning.all(in: survey, finalizedSeconds: finalized?.seconds, groupKey: groupKey)
+    let warnings = VaultWarning.all(in: survey, finalizedSeconds: finalized?.seconds, key: key)
     for subject in VaultWarning.Subject.allCases {
       guard let warning = warnings.first(where: { $0.subject == subject }) else {
         health.clear(subject.rawValue)

@@ -1,5 +1,6 @@
 // The attester's own metrics, beside those that every service has.
 
+import Client
 import Ethereum
 import Primitives
 import ServiceKit

@@ -1,6 +1,7 @@
 // What an attester says, given the vault at a finalized block and the books (VAULT-7, VAULT-8). Pure.
 
 public import ClearingModel
+public import Client
 public import Ethereum
 public import Primitives
 

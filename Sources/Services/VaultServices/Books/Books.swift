@@ -26,13 +26,17 @@ struct Books {
 
   private let api: NodeAPI
   private var height: Height = 0
+  /// How long the node has taken to answer so far.
+  private(set) var readingTime: Instant = 0
 
   init(_ api: NodeAPI) { self.api = api }
 
   /// The source's withdrawals among the next open ones. This read is linearizable, so it fails without a quorum.
   mutating func page(from first: UInt64, of source: SourceID) async throws(CommandFailure) -> Page {
     let path = RequestPath("withdrawals").with("from", String(first))
+    let began = Clock.monotonic
     let list = try await api.read(WithdrawalsDocument.self, at: path, timeout: Self.timeout)
+    readingTime += Clock.monotonic - began
     height = max(height, list.height)
     let numbers = list.withdrawals.prefix(Self.pageSize).filter { $0.source == source }.map(\.withdrawal)
     // Only the records have the exact bytes of which the vault makes an ID.
@@ -76,7 +80,9 @@ struct Books {
   }
 
   private mutating func read(_ names: [RecordName]) async throws(CommandFailure) -> RecordValues {
+    let began = Clock.monotonic
     let answer = try await api.records(names, atLeast: height, timeout: Self.timeout)
+    readingTime += Clock.monotonic - began
     height = max(height, answer.height)
     return answer
   }

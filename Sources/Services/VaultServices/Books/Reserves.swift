@@ -9,6 +9,7 @@
 // take, they can therefore not show a shortfall that is not there.
 
 public import ClearingModel
+public import Client
 public import Ethereum
 public import Primitives
 

@@ -20,6 +20,10 @@ public struct VaultSurvey: Sendable {
   public let latest: EthereumBlock
   public let report: VaultReport
   public let reserves: Reserves?
+  /// Whether the vault has retired the announced group key since. Enacting the change then leaves its key alone.
+  let announcesRetiredKey: Bool
+  /// How long the reads of the books took.
+  let booksTime: Instant
 
   /// `onProgress` hears how many withdrawals have been compared.
   public init(
@@ -49,12 +53,18 @@ public struct VaultSurvey: Sendable {
     let holdings = try await books.holdings(of: before.source)
     let latest = try await vault.block(.latest)
     let report = try await vault.report(at: latest, firstDeposit: holdings.deposits.next)
+    if let key = report.announcement?.network.groupKey, key != report.network.groupKey {
+      announcesRetiredKey = try await vault.isRetired(key, at: latest) == true
+    } else {
+      announcesRetiredKey = false
+    }
     self.terms = terms
     self.binding = binding
     self.start = start
     self.holdings = holdings
     self.latest = latest
     self.report = report
+    booksTime = books.readingTime
     settlements = tally.settlements
     unpaidCount = tally.unpaidCount
     reserves = Reserves(

@@ -2,6 +2,7 @@
 // as problems. Pure.
 
 import APIModel
+import Client
 import Ethereum
 import Platform
 public import Primitives
@@ -15,14 +16,17 @@ public struct VaultWarning: Equatable, Sendable {
     case frozen = "payments"
     case announcement = "guardian"
     case groupKey = "group key"
+    case falseKey = "successions"
     case fullHouse = "accounts"
 
     /// Whether it shows that somebody has cheated, so that the vault should be frozen.
-    public var isGrave: Bool { self == .shortfall || self == .numbersAhead }
+    public var isGrave: Bool { self == .shortfall || self == .numbersAhead || self == .falseKey }
   }
 
   /// Twice the usual time to finality.
   private static let finalityAgeMax: Timestamp = 30 * Duration64.minute
+  /// A payer sends a succession within seconds, and a busy Ethereum may take some minutes to include it.
+  private static let keyLagMax: Timestamp = 10 * Duration64.minute
 
   public let subject: Subject
   public let reason: String
@@ -36,8 +40,8 @@ public struct VaultWarning: Equatable, Sendable {
 
   /// - Parameters:
   ///   - finalizedSeconds: The time of Ethereum's finalized block, if that is known.
-  ///   - groupKey: The network's, if it has one.
-  public static func all(in survey: VaultSurvey, finalizedSeconds: Int64?, groupKey: PublicKey?) -> [VaultWarning] {
+  ///   - key: Nil if it could not be read.
+  public static func all(in survey: VaultSurvey, finalizedSeconds: Int64?, key: VaultKey?) -> [VaultWarning] {
     let report = survey.report
     var found: [VaultWarning] = []
     if let surplus = survey.reserves?.surplus, surplus < 0 {
@@ -71,13 +75,8 @@ public struct VaultWarning: Equatable, Sendable {
     } else if report.isFrozen {
       found.append(VaultWarning(.frozen, "the vault is frozen", "only its guardian can thaw it"))
     }
-    if let announcement = report.announcement { found.append(warning(about: announcement, report)) }
-    if let groupKey, groupKey != report.network.groupKey {
-      found.append(
-        VaultWarning(
-          .groupKey, "the network signs with \(groupKey.hex), which is not the vault's key",
-          "payouts wait until the guardian has named it"))
-    }
+    if let announcement = report.announcement { found.append(warning(about: announcement, in: survey)) }
+    if let key, report.successor == nil, let lag = warning(about: key, at: survey.holdings.time) { found.append(lag) }
     if survey.holdings.isFull {
       found.append(
         VaultWarning(
@@ -87,10 +86,34 @@ public struct VaultWarning: Equatable, Sendable {
     return found
   }
 
-  private static func warning(about announcement: VaultReport.Announcement, _ report: VaultReport) -> VaultWarning {
+  /// Nil while there is nothing to do, as in the first minutes after a succession.
+  public static func warning(about key: VaultKey, at now: Timestamp) -> VaultWarning? {
+    switch key {
+    case .present: return nil
+    case .behind(let since):
+      if let since, now.saturatingAdding(-keyLagMax) < since { return nil }
+      return VaultWarning(
+        .groupKey, "the vault still accepts a retired group key",
+        "check the payers, or send the calls of `novation vault follow`")
+    case .rolledBack:
+      return VaultWarning(
+        .groupKey, "a freeze has rolled back a succession",
+        "the guardian must send the calls of `novation vault follow` before it can thaw")
+    case .stranded:
+      return VaultWarning(
+        .groupKey, "the network signs with a key that is not the vault's key",
+        "payouts wait until the guardian has named it")
+    case .unknown:
+      return VaultWarning(
+        .falseKey, "the vault has a group key that the network never had", "freeze it, and see docs/vault.md")
+    }
+  }
+
+  private static func warning(about announcement: VaultReport.Announcement, in survey: VaultSurvey) -> VaultWarning {
+    let report = survey.report
     var changes: [String] = []
     if announcement.network.chain != report.network.chain { changes.append("chain \(announcement.network.chain.hex)") }
-    if announcement.network.groupKey != report.network.groupKey {
+    if announcement.network.groupKey != report.network.groupKey, !survey.announcesRetiredKey {
       changes.append("the group key \(announcement.network.groupKey.hex)")
     }
     if announcement.dailyLimit != report.dailyLimit {

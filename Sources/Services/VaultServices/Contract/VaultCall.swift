@@ -1,15 +1,19 @@
 // The calls that a trader's wallet sends. Novation only writes their data, and holds no Ethereum key.
 
 public import APIModel
+public import ChainModel
 public import ClearingModel
 public import Ethereum
 import Ledger
 public import Primitives
+import Threshold
 import Wire
 
 public struct VaultCall: Equatable, Sendable {
   /// The contract refuses less.
   public static let depositMin: Amount = 10_000_000
+  /// A certificate begins with its block's epoch, view and height.
+  private static let blockPositionBytes: Int = 24
 
   public let function: String
   public let contract: EthereumAddress
@@ -39,6 +43,20 @@ public struct VaultCall: Equatable, Sendable {
       .number(proof.number), .bytes(proof.record.wireBytes), .array(proof.siblings.map { .bytes32($0) }),
     ]
     return VaultCall("request", "(bytes,bytes32,bytes32[2],uint64,bytes,bytes32[])", [.tuple(fields)], to: vault)
+  }
+
+  public static func follow(_ succession: CertifiedSuccession, at vault: EthereumAddress) -> VaultCall {
+    let certificate = succession.certificate
+    // A `bytes24` is padded on the right.
+    let position = Array(certificate.wireBytes.prefix(blockPositionBytes)) + [UInt8](repeating: 0, count: 8)
+    let fields: [ABIValue] = [
+      .bytes32(succession.oldKey), .bytes32(succession.next.newKey), .number(UInt64(succession.next.generation)),
+      .word(position), .bytes32(certificate.headerHash), .bytes32(certificate.stateRoot),
+      .tuple([.bytes32(certificate.signature.r), .bytes32(certificate.signature.s)]),
+      .array(succession.path.siblings.map { .bytes32($0) }),
+    ]
+    let types = "(bytes32,bytes32,uint32,bytes24,bytes32,bytes32,bytes32[2],bytes32[])"
+    return VaultCall("follow", types, [.tuple(fields)], to: vault)
   }
 
   public static func pay(_ withdrawal: EthereumHash, at vault: EthereumAddress) -> VaultCall {

@@ -1,5 +1,6 @@
 // Ethereum's formats. The expected hashes were computed with web3.py and eth-abi.
 
+import Client
 import Ethereum
 import Primitives
 import Testing

@@ -1,6 +1,7 @@
 // The figures of a vault, written as the contract writes its report. The tests in Tests/EndToEnd/Vault read the real one.
 
 import ClearingModel
+import Client
 import Ethereum
 import Primitives
 import VaultServices

@@ -1,6 +1,5 @@
 // Whether a vault belongs to a network. Pure.
 
-public import Client
 public import Platform
 import Primitives
 

@@ -29,7 +29,7 @@ public struct VaultReport: Equatable, Sendable {
   public enum Progress: Equatable, Sendable {
     /// Its proof was never sent, or a freeze has voided the request.
     case unrequested
-    /// Its dispute period ends at that time.
+    /// It can be paid from that time, which is a dispute period after its turn under the daily limit.
     case requested(ready: Timestamp)
     case paid
   }

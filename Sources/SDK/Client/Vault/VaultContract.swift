@@ -1,8 +1,8 @@
 // A vault, read through an Ethereum node. Every way in which that can fail ends in one sentence with its remedy.
 
-import Client
 public import Ethereum
 public import Platform
+public import Primitives
 
 public struct VaultContract: Sendable {
   /// A block lists the hashes of its transactions, which take a few hundred kilobytes at most.
@@ -10,12 +10,12 @@ public struct VaultContract: Sendable {
   private static let timeout: Duration = .seconds(15)
 
   public let address: EthereumAddress
-  /// The chain that the node must be on.
-  public let ethereumChain: UInt64
+  /// The chain that the node must be on. Nil accepts any.
+  private let ethereumChain: UInt64?
   private let url: EthereumURL
   private let client: HTTPClient
 
-  public init(at address: EthereumAddress, onChain ethereumChain: UInt64, through url: EthereumURL) {
+  public init(at address: EthereumAddress, onChain ethereumChain: UInt64?, through url: EthereumURL) {
     self.address = address
     self.ethereumChain = ethereumChain
     self.url = url
@@ -55,7 +55,7 @@ public struct VaultContract: Sendable {
     } catch {
       throw notAVault(error.description)
     }
-    guard report.ethereumChain == ethereumChain else {
+    if let ethereumChain, report.ethereumChain != ethereumChain {
       throw CommandFailure(
         .failed, "the Ethereum node at \(url) is on chain \(report.ethereumChain), not on chain \(ethereumChain)",
         hint: "check --ethereum and --ethereum-chain")
@@ -63,9 +63,49 @@ public struct VaultContract: Sendable {
     return report
   }
 
+  /// Whether the key has named a successor at this vault. Nil for a vault of release 0.6.0, which follows none.
+  public func isRetired(_ key: PublicKey, at block: EthereumBlock) async throws(CommandFailure) -> Bool? {
+    try await flag(ABIValue.call("retired(bytes32)", [.bytes32(key)]), at: block)
+  }
+
+  /// A frozen vault takes deposits only if its guardian has opened them.
+  public func takesDeposits(given report: VaultReport, at block: EthereumBlock) async throws(CommandFailure) -> Bool {
+    guard report.isFrozen else { return true }
+    return try await flag(ABIValue.call("takes_deposits()", []), at: block) ?? false
+  }
+
   /// The reason for which the vault would refuse a call after that block, or nil if it would accept it.
-  public func refusal(of vaultCall: VaultCall, at block: EthereumBlock) async throws(CommandFailure) -> String? {
-    let reply = try await call(vaultCall.data, at: block)
+  public func refusal(of data: [UInt8], at block: EthereumBlock) async throws(CommandFailure) -> String? {
+    try refusal(in: try await call(data, at: block))
+  }
+
+  /// The same for a payment by the vault's token. USDC refuses a blacklisted payee even for the amount 0.
+  func refusal(ofPayee payee: EthereumAddress, by token: EthereumAddress, at block: EthereumBlock)
+    async throws(CommandFailure) -> String?
+  {
+    let data = ABIValue.call("transfer(address,uint256)", [.address(payee), .number(0)])
+    return try refusal(
+      in: try await post(EthereumRPC.callRequest(to: token, data: data, at: block.hash, from: address)))
+  }
+
+  /// Nil if the vault has no such function.
+  private func flag(_ data: [UInt8], at block: EthereumBlock) async throws(CommandFailure) -> Bool? {
+    let reply = try await call(data, at: block)
+    var reader: ABIReader
+    do {
+      reader = ABIReader(try EthereumRPC.callResult(status: reply.status, body: reply.body))
+    } catch {
+      if case .reverted = error { return nil }
+      throw failure(error, "cannot read block \(block.number)")
+    }
+    do {
+      return try reader.bool()
+    } catch {
+      throw notAVault(error.description)
+    }
+  }
+
+  private func refusal(in reply: HTTPReply) throws(CommandFailure) -> String? {
     do {
       _ = try EthereumRPC.callResult(status: reply.status, body: reply.body)
       return nil

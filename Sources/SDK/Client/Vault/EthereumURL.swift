@@ -1,7 +1,5 @@
 // Where an Ethereum node is. A provider's URL often has an API key in its path or query, so only the server is ever shown.
 
-import Client
-
 public struct EthereumURL: Sendable, CustomStringConvertible {
   public struct Invalid: Error, Equatable, CustomStringConvertible {
     public let description: String
