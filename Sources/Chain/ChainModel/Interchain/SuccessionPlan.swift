@@ -33,7 +33,7 @@ public struct SuccessionPlan: Sendable {
     }
   }
 
-  /// A pin that has followed no succession does not know its key's generation, so the search goes page by page.
+  /// The search begins with the first generation. A new pin does not know that of its key, and an outgoing key may have lied about it.
   private static let generationsPerPage: UInt32 = 256
   /// Ends the search at a node that invents successions.
   private static let pagesMax: UInt32 = 256
@@ -81,7 +81,7 @@ public struct SuccessionPlan: Sendable {
 
   private var nextPage: [RecordName] {
     let skipped = pagesRead * Self.generationsPerPage
-    return (1...Self.generationsPerPage).compactMap { pin.generation.adding(skipped + $0).map(RecordName.succession) }
+    return (1...Self.generationsPerPage).map { .succession(skipped + $0) }
   }
 
   private mutating func search(_ values: [[UInt8]?]) {
