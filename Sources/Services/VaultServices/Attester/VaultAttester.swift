@@ -54,6 +54,8 @@ public struct VaultAttester: Sendable {
       let pass = try await AttesterPass(vault, api)
       let vaultKey = try await VaultKey.read(of: vault, in: pass.survey, at: api)
       raiseWarnings(about: pass.survey, finalized: pass.survey.start, key: vaultKey, health)
+      // A new vault stays frozen until its attesters and watchers run, and a freeze does not stop an attester's work.
+      if pass.survey.report.successor == nil { health.clear(VaultWarning.Subject.frozen.rawValue) }
     }
   }
 
