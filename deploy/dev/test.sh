@@ -28,6 +28,10 @@ for tested in "$vault"/test_*.py; do
   *) vault_networks+=(--network-script "$vault/run.sh ${tested##*/}") ;;
   esac
 done
+# Between them, these send every kind of transaction that the programs have. So they also run under the next gas prices.
+for tested in test_faults_{successions,theft}.py test_frozen.py test_network_manual.py test_package_traders.py; do
+  vault_faults+=(--network-script "env VAULT_GAS=scheduled $vault/run.sh $tested")
+done
 quick_vault=(--script "$vault/run.sh contract" "${vault_networks[@]}")
 whole_vault=(--script "env NOVATION_TEST_FULL=1 $vault/run.sh contract" "${vault_networks[@]}" "${vault_faults[@]}")
 

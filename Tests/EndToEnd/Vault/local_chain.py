@@ -56,6 +56,8 @@ __all__ = ["ETHER", "GWEI", "USD", "Endpoint", "LocalChain"]
 USD: int = 10**6
 ETHER: int = 10**18
 ACCOUNT_COUNT: int = 16
+# An estimate runs at the newest block's time. A contract that stores the time writes more in the next block.
+GAS_MARGIN: int = 50_000
 
 
 class LocalChain:
@@ -139,8 +141,10 @@ class LocalChain:
                 "maxPriorityFeePerGas": Wei(SUGGESTED_TIP),
             }
             fields = defaults | action if isinstance(action, dict) else action.build_transaction(defaults)
-            if "gas" not in fields:
-                fields["gas"] = self.web3.eth.estimate_gas(fields)
+            if not isinstance(action, dict):
+                fields["gas"] += GAS_MARGIN
+            elif "gas" not in fields:
+                fields["gas"] = self.web3.eth.estimate_gas(fields) + (GAS_MARGIN if "data" in fields else 0)
             signed = sender.sign_transaction(cast(dict[str, Any], fields))
             return bytes(self.web3.eth.send_raw_transaction(signed.raw_transaction))
 

@@ -22,8 +22,8 @@ from eth_utils.crypto import keccak
 from fast_evm import ANYBODY
 
 # As `vyper -f layout` gives them.
-REQUESTS_SLOT: int = 14
-REQUEST_OF_SLOT: int = 15
+REQUESTS_SLOT: int = 18
+REQUEST_OF_SLOT: int = 19
 
 
 class CreationTests(VaultCase):

@@ -54,6 +54,7 @@ class PowerTests(VaultCase):
         self.evm.now += NOTICE_PERIOD
         calls: dict[str, tuple[object, ...]] = {
             "thaw": (),
+            "open_deposits": (),
             "set_freezer": (DEPOSITOR, True),
             "announce": ((OTHER.identity, 1, NOBODY),),
             "withdraw_announcement": (),
@@ -140,6 +141,37 @@ class NoticeTests(VaultCase):
                 self.vault("announce", change, sender=GUARDIAN)
 
 
+class ReopenedDepositTests(VaultCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.vault("freeze", sender=FREEZER)
+        self.vault("open_deposits", sender=GUARDIAN)
+
+    def test_a_frozen_vault_takes_deposits_and_no_request_until_the_next_freeze(self) -> None:
+        self.assertEqual(self.deposit(10 * USD), 1)
+        with self.refused("frozen"):
+            self.requested()
+        self.vault("freeze", sender=FREEZER)
+        with self.refused("frozen"):
+            self.deposit(10 * USD)
+
+    def test_a_resumed_network_gets_deposits_while_its_notice_is_running(self) -> None:
+        for network in (OTHER, Network(bytes(32), OTHER.key)):
+            with self.refused("another network"):
+                self.deposit(10 * USD, network=network)
+        self.announce(OTHER)
+        self.assertEqual(self.deposit(10 * USD, network=OTHER), 1)
+        self.vault("thaw", sender=GUARDIAN)
+        with self.refused("another network"):
+            self.deposit(10 * USD, network=OTHER)
+
+    def test_a_vault_with_a_successor_never_takes_deposits(self) -> None:
+        self.change(successor=self.deploy().address)
+        self.assertFalse(self.vault("takes_deposits"))
+        with self.refused("succeeded"):
+            self.vault("open_deposits", sender=GUARDIAN)
+
+
 class NetworkChangeTests(VaultCase):
     def test_a_new_key_or_a_new_chain_id_kills_the_old_requests_and_proofs(self) -> None:
         for network in (Network(NETWORK.chain_id, OTHER.key), Network(OTHER.chain_id, NETWORK.key), OTHER):
@@ -154,10 +186,13 @@ class NetworkChangeTests(VaultCase):
             self.pay_out(network.prove(withdrawal))
         self.assertEqual(self.balance(PAYEE), 900 * USD)
 
-    def test_a_new_limit_alone_keeps_the_requests(self) -> None:
-        identifier = self.requested()
+    def test_a_new_limit_has_the_requests_made_again(self) -> None:
+        proof = NETWORK.prove(self.withdrawal())
+        identifier = self.request(proof)
         self.change(daily_limit=300 * USD)
-        self.vault("pay", identifier)
+        with self.refused("not requested"):
+            self.vault("pay", identifier)
+        self.pay_out(proof)
         self.assertEqual(self.balance(PAYEE), 300 * USD)
 
     def test_deposits_name_the_new_chain_and_continue_their_numbers(self) -> None:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from contract_case import (
+    AMOUNT_MAX,
     ACCOUNT,
     DEPOSITOR,
     DISPUTE_PERIOD,
@@ -141,12 +142,13 @@ class ShapeTests(VaultCase):
 
     def test_the_largest_numbers_survive_being_stored(self) -> None:
         largest = 2**64 - 1
-        identifier = self.requested(number=largest, amount=largest, payable_until=largest)
+        self.open_vault(self.token, daily_limit=AMOUNT_MAX)
+        identifier = self.requested(number=largest, amount=AMOUNT_MAX, payable_until=largest)
         stored = {
             "id": identifier,
             "payee": PAYEE,
             "number": largest,
-            "amount": largest,
+            "amount": AMOUNT_MAX,
             "ready_at": START + DISPUTE_PERIOD,
             "payable_until": largest // SECOND,
         }
