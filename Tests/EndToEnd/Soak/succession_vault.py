@@ -32,6 +32,8 @@ class SoakVault:
         self._waits: list[float] = []
         watcher, payer, deployer = chain.accounts[3:6]
         self._vault = self._deploy(deployer, freezer=watcher)
+        # `withdraw` asks this vault whether it would pay.
+        anchor.program.environment |= {"NOVATION_VAULT": self._vault.address, "NOVATION_ETHEREUM": chain.url}
         self.services: list[Child] = [self._start("watch", watcher), self._start("pay", payer)]
 
     def _deploy(self, deployer: LocalAccount, freezer: LocalAccount) -> DeployedVault:

@@ -13,7 +13,8 @@ from artifacts import ROOT
 from chain_history import replayed
 from local_chain import USD, LocalChain
 from network import Key, Program, free_port
-from vault_ethereum import DeployedVault
+from novation.vault import Wallet
+from vault_ethereum import DeployedVault, new_wallet
 from vault_processes import EXECUTABLE, Service, eventually, install_vault_program
 
 # isort: split
@@ -22,12 +23,16 @@ from cluster import Validator
 
 # The first release with a vault.
 FIRST_VERSION: int = 6
+DAY: int = 86_400
 
 
 class RevivedVault:
-    """Every clock stands just after the recording, so the open withdrawal can be paid on any day."""
+    """Every clock stands just after the recording, so the open withdrawal can be paid on any day.
 
-    def __init__(self, version: int, case: unittest.TestCase) -> None:
+    Commands sign by the real clock, so a test that votes or withdraws needs `is_today`.
+    """
+
+    def __init__(self, version: int, case: unittest.TestCase, *, is_today: bool = False) -> None:
         self._case: unittest.TestCase = case
         home = Path(case.enterContext(tempfile.TemporaryDirectory(prefix="novation-vault.")))
         subprocess.run([ROOT / "Tests/Compatibility/unpack.sh", str(version), home, "vaulted"], check=True)
@@ -36,15 +41,44 @@ class RevivedVault:
         self._vault_program: Program = install_vault_program(home)
         self._password: list[object] = ["--password-file", self._folder / "keys/services.password"]
         self.recorded: Any = self.document("recorded.json")
-        seconds_ahead = self.recorded["ended"] + 1 - int(time.time())
+        seconds_ahead = 0 if is_today else self.recorded["ended"] + 1 - int(time.time())
         self._clock: str = f"--clock-ahead={seconds_ahead}"
 
         self.chain: LocalChain = case.enterContext(replayed(self.document("ethereum.json"), seconds_ahead))
         self.vault: DeployedVault = DeployedVault(self.chain, self.document("deployment.json")["vault"])
-        self._options: list[object] = ["--vault", self.vault.address, "--ethereum", self.chain.url]
-        self._options += ["--ethereum-chain", self.chain.chain_id]
+        self._ethereum: list[object] = ["--ethereum", self.chain.url, "--ethereum-chain", self.chain.chain_id]
+        self._service_count: int = 0
         self._validators: list[Validator] = self._start_validators()
         self.node: Validator = self._validators[0]
+
+    @property
+    def _options(self) -> list[object]:
+        return ["--vault", self.vault.address, *self._ethereum]
+
+    def name_vault(self, vault: DeployedVault) -> None:
+        """For the commands that read it from the environment."""
+        self._novation.environment |= {"NOVATION_VAULT": vault.address, "NOVATION_ETHEREUM": self.chain.url}
+
+    def attempt(self, key: str, *words: object) -> subprocess.CompletedProcess[str]:
+        """`key` is a trader's name, or a validator's."""
+        path = f"{key}/keys/identity.key" if key in self.recorded["nodes"] else f"keys/{key}.key"
+        return self._novation.attempt(*words, "--key", self._folder / path, "--socket", self.node.socket, "--json")
+
+    def decide(self, *proposal: object) -> None:
+        proposed = self.attempt("node0", "validator", "propose", *proposal)
+        self._case.assertEqual(proposed.returncode, 0, proposed.stderr)
+        approved = self.attempt("node1", "validator", "approve", json.loads(proposed.stdout)["changeId"], "--wait")
+        self._case.assertEqual(approved.returncode, 0, approved.stderr)
+
+    def deploy_successor(self) -> DeployedVault:
+        watcher = Wallet.load(self._folder / "keys/watcher.key")
+        made = self._vault_program.ask(
+            *("deploy", "--source", "usdc-vault-2", "--node", self.node.socket, *self._ethereum),
+            *("--key", self._folder / "keys/payer.key", *self._password, "--token", self.chain.token.address),
+            *("--guardian", self.vault.guardian.address, "--freezer", watcher.address, "--daily-limit", 1_000_000),
+            *("--overflow-account", self.account("alice"), "--dispute-period", 2, "--allow-weak-terms"),
+        )
+        return DeployedVault(self.chain, made["vault"])
 
     def document(self, name: str) -> Any:
         return json.loads((self._folder / name).read_text())
@@ -71,7 +105,8 @@ class RevivedVault:
         return self._start("watcher", self._vault_program, ["watch", *own])
 
     def _start(self, name: str, program: Program, arguments: list[object]) -> Service:
-        service = Service(name, program, [*arguments, *self._options], self._folder)
+        self._service_count += 1
+        service = Service(f"{name}.{self._service_count}", program, [*arguments, *self._options], self._folder)
         self._case.addCleanup(service.kill)
         service.start()
         return service
@@ -104,6 +139,54 @@ class FrozenVaultTests(unittest.TestCase):
             with self.subTest(version=version):
                 self.go_on(RevivedVault(version, self))
             self.doCleanups()
+
+    def test_version_7_waits_until_the_funds_of_a_vault_of_0_6_0_have_moved_to_a_successor(self) -> None:
+        net = RevivedVault(FIRST_VERSION, self, is_today=True)
+        old, wallet = net.vault, new_wallet()
+        funds = net.chain.token_balance(old.address)
+
+        def upgrade() -> list[object]:
+            return ["upgrade", 7, "--from", net.node.height() + 60]
+
+        def assert_vote_refused(reason: str) -> None:
+            done = net.attempt("node0", "validator", "propose", *upgrade())
+            self.assertEqual(done.returncode, 1, done.stderr)
+            self.assertIn(reason, " ".join((done.stdout + done.stderr).split()))
+
+        assert_vote_refused("set NOVATION_VAULT and NOVATION_ETHEREUM")
+        net.name_vault(old)
+        assert_vote_refused("is such a vault")
+
+        net.start_attesters()
+        # Only Ethereum's clock skips the notice, so the payment period must be a week longer than usual.
+        net.decide("parameter", "custody.lifetimeSeconds", 14 * DAY)
+        net.decide("parameter", "custody.sources", "usdc-vault,usdc-vault-2")
+        new = net.deploy_successor()
+        net.name_vault(new)
+        assert_vote_refused("does not hold the funds")
+
+        old.announce(tuple(old.functions.network().call()), successor=new.address)
+        net.chain.warp(7 * DAY)
+        for call in (old.functions.freeze(), old.functions.enact()):
+            net.chain.transact(old.guardian, call)
+        self.assertEqual([net.chain.token_balance(one.address) for one in (old, new)], [0, funds])
+        net.vault = new
+        net.chain.finalize()
+        net.start_attesters()
+        watcher = net.start_watcher()
+        net.start_payer()
+        new.thaw()
+
+        net.decide(*upgrade())
+        eventually("version 7", lambda: net.node.status()["protocolVersion"] == 7)
+        net.decide("group-key")
+        eventually("the succession to reach the vault", lambda: new.logs("Followed"))
+        withdrawal = ["withdraw", "--amount", 50, "--destination", wallet, "--source"]
+        self.assertIn("only for the source usdc-vault-2", net.attempt("alice", *withdrawal, "usdc-vault").stderr)
+        self.assertEqual(net.attempt("alice", *withdrawal, "usdc-vault-2").returncode, 0)
+        eventually("the payment", lambda: net.chain.token_balance(wallet) == 50 * USD)
+        watcher.wait_until_untroubled()
+        self.assertFalse(new.is_frozen())
 
     def go_on(self, net: RevivedVault) -> None:
         paid, unpaid = net.recorded["paid"], net.recorded["open"]

@@ -8,11 +8,13 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any, ClassVar
 
+from eth_account.signers.local import LocalAccount
 from local_chain import USD
 from local_ethereum.documents import Document
 from local_ethereum.endpoint import Alteration
 from network import Program
-from vault_ethereum import advance_clock, new_wallet
+from vault_ethereum import advance_clock, held_clock, new_wallet
+from vault_forgery import stolen_key
 from vault_network import DISPUTE_SECONDS, NOTICE_SECONDS, VaultNetwork
 from vault_processes import EXECUTABLE, Service, eventually
 
@@ -306,6 +308,80 @@ class CommandTests(unittest.TestCase):
                     self.assertRegex(done.stderr, "destination.*(checksum|Ethereum|address)")
         # The network takes any destination, so a transaction that had been signed would have debited the account.
         self.assertEqual(net.house.cash("whale"), 100)
+
+
+class GuardTests(unittest.TestCase):
+    """Each has a network of its own, because it changes the vault for good."""
+
+    def setUp(self) -> None:
+        self.net: VaultNetwork = self.enterContext(VaultNetwork(1, daily_limit=1_000))
+        self.attester: Service = self.net.attesters[self.net.house.node]
+
+    def test_withdraw_and_submit_refuse_what_the_vault_would_not_pay(self) -> None:
+        net, wallet, blacklisted = self.net, new_wallet(), new_wallet()
+        net.fund("whale", 5_000)
+        net.chain.set_blacklisted(blacklisted)
+        signer = ["--key", "whale", "--socket", net.house.node.socket]
+
+        def assert_refused(amount: int, destination: str, reason: str) -> None:
+            actions = json.dumps({"actions": [{"type": "withdraw", "amount": str(amount), "destination": destination}]})
+            for done in (
+                net.novation.attempt("withdraw", "--amount", amount, "--destination", destination, *signer),
+                net.novation.attempt("submit", "-", *signer, text=actions),
+            ):
+                self.assertEqual(done.returncode, FAILED, done.stderr)
+                self.assertIn(reason, " ".join(done.stderr.split()))
+
+        assert_refused(20, wallet, "set NOVATION_VAULT and NOVATION_ETHEREUM")
+        net.novation.environment |= {"NOVATION_VAULT": net.vault.address, "NOVATION_ETHEREUM": net.chain.url}
+        assert_refused(1_001, wallet, "daily limit of 1,000")
+        for destination in (net.vault.address, net.chain.token.address):
+            assert_refused(20, destination, "must not be the vault")
+        assert_refused(20, blacklisted, "token refuses")
+        net.novation.run("withdraw", "--amount", 1_000, "--destination", wallet, *signer)
+
+        # A frozen vault pays nothing, but its guardian can let it take margin.
+        net.freeze()
+        assert_refused(20, wallet, "frozen")
+        self.assertFalse(net.status()["takesDeposits"])
+        net.chain.transact(net.vault.guardian, net.vault.functions.open_deposits())
+        for call in json.loads(net.command("deposit", "--account", "whale", "--amount", 10, "--json").stdout)["calls"]:
+            net.chain.transact(net.vault.depositor, {"to": call["to"], "data": call["data"]})
+        net.house.wait_for_cash("whale", 4_010)
+
+    def test_the_attester_is_alarmed_by_a_false_succession_but_not_by_a_true_one(self) -> None:
+        net, vault = self.net, self.net.vault
+
+        def send_successions(sender: LocalAccount) -> None:
+            document = json.loads(net.command("follow", "--json").stdout)
+            self.assertEqual(document["needsGuardian"], sender is vault.guardian)
+            for call in document["calls"]:
+                net.chain.transact(sender, {"to": call["to"], "data": call["data"]})
+            self.assertEqual(tuple(vault.functions.network().call()), net.house.identity())
+
+        def renew_the_key() -> None:
+            former = net.house.identity()
+            net.house.decide("group-key")
+            eventually("a new group key", lambda: net.house.identity() != former)
+
+        renew_the_key()
+        net.fund("alice", 10)
+        self.assertEqual((net.status()["warnings"], self.attester.problems()), ([], set()))
+        send_successions(vault.stranger)
+
+        stolen = stolen_key(net.house)
+        with held_clock(net.chain):
+            net.chain.transact(
+                vault.stranger, vault.functions.follow(stolen.succession(stolen.with_key("x").group_key))
+            )
+            self.attester.wait_for_problem("funds")
+            self.assertIn("never had", " ".join(net.status()["warnings"]))
+            net.freeze()
+        self.assertIn("rolled back", " ".join(net.status()["warnings"]))
+        renew_the_key()
+        send_successions(vault.guardian)
+        vault.thaw()
+        self.attester.wait_until_untroubled()
 
 
 class GenesisTests(unittest.TestCase):

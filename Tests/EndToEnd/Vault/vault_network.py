@@ -191,7 +191,7 @@ class VaultNetwork:
         document = json.loads(done.stdout)
         is_short = (document["surplus"] or "").startswith("-")
         is_ahead = document["nextDeposit"] > document["depositCount"] + 1
-        expected = int(is_short or is_ahead)
+        expected = int(is_short or is_ahead or any("never had" in warning for warning in document["warnings"]))
         require(done.returncode == expected, f"vault status ended with {done.returncode}: {done.stdout}")
         return document
 

@@ -1,4 +1,4 @@
-// Refuses to sign a withdrawal that the vault could never pay (VAULT-15).
+// Refuses to sign a withdrawal that the vault would not pay (VAULT-15).
 //
 // The network knows nothing of Ethereum, so it accepts 2,000 USD against a daily limit of 1,000. The money would leave the account
 // at once, and return only after the payment period of a week.
@@ -56,14 +56,16 @@ public final class VaultGuard: Sendable {
     try Self.check(withdrawals, against: report, at: vault.address, terms: terms)
   }
 
-  /// Pure. A frozen vault passes, because it pays once it is thawed.
+  /// Pure.
   public static func check(
     _ withdrawals: [Withdrawal], against report: VaultReport, at address: EthereumAddress, terms: NetworkTerms
   ) throws(CommandFailure) {
     if let successor = report.successor {
       throw refusal("the funds of the vault \(address) have moved to \(successor)", "name that vault, and its source")
     }
-    _ = try VaultBinding(of: report, to: terms)
+    guard try VaultBinding(of: report, to: terms) == .current, !report.isFrozen else {
+      throw refusal("the vault is frozen, or does not accept this chain yet", "see `novation vault status`")
+    }
     for withdrawal in withdrawals {
       guard withdrawal.source == report.source else {
         let name = printable(terms.sources[Int(report.source)])

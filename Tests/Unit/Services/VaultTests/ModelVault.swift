@@ -13,6 +13,7 @@ struct ModelVault {
   var deposits: [Amount] = []
   var balance: Amount = 0
   var paidTotal: Amount = 0
+  var isFrozen: Bool = false
   var successor: UInt64 = 0
   var announcedChain: Digest?
 
@@ -21,7 +22,9 @@ struct ModelVault {
   func bytes(from first: UInt64, progress: [ABIValue] = []) -> [UInt8] {
     let key = ABIValue.number(5)
     let terms: [ABIValue] = [.number(1), .bytes32(Self.chain), key, .number(0), .number(2), .number(3)]
-    let periods: [ABIValue] = [.bytes32(Self.overflow), .number(600), .number(604_800), .number(0), .number(successor)]
+    let periods: [ABIValue] = [
+      .bytes32(Self.overflow), .number(600), .number(604_800), .number(isFrozen ? 1 : 0), .number(successor),
+    ]
     let announced: [ABIValue] = [
       .bytes32(announcedChain ?? .zero), key, .number(0), .number(0), .number(announcedChain == nil ? 0 : 99),
     ]

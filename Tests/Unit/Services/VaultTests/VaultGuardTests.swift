@@ -42,9 +42,10 @@ import Testing
     #expect(try refusal(to: text)?.contains("destination") == true)
   }
 
-  @Test("another vault's source is refused, and so is a vault whose funds have moved")
+  @Test("another vault's source is refused, and so is a vault that is frozen or whose funds have moved")
   func source() throws {
     #expect(try refusal(source: 1)?.contains("only for the source usdc-vault") == true)
+    #expect(try refusal(by: ModelVault(isFrozen: true))?.contains("frozen") == true)
     #expect(try refusal(by: ModelVault(successor: 5))?.contains("have moved") == true)
   }
 
