@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from contract_case import (
-    AMOUNT_MAX,
     ACCOUNT,
+    AMOUNT_MAX,
     DEPOSITOR,
     DISPUTE_PERIOD,
     HOUR,

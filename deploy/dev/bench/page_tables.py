@@ -235,16 +235,17 @@ TABLES: dict[str, Table] = {
         ("Finality at 200 orders a second", "Median, ms", "p99, ms"),
         {"Without batches": ("p50Quiet", "p99Quiet"), "With a batch every four seconds": ("p50Books", "p99Books")},
     ),
-    "gas": single_column(
-        "Step",
+    "gas": columns(
+        ("Step", "Gas today", "Gas as scheduled"),
         {
-            "Deployment": "vault.deployment",
-            "A deposit": "vault.deposit",
-            "A vault's first deposit": "vault.firstDeposit",
-            "A payout, which is its request and its payment": "vault.payout",
-            "A vault's first payout": "vault.firstPayout",
+            "Deployment": ("vault.deployment", "vault.deploymentScheduled"),
+            "A deposit": ("vault.deposit", "vault.depositScheduled"),
+            "A vault's first deposit": ("vault.firstDeposit", "vault.firstDepositScheduled"),
+            "A payout, which is its request and its payment": ("vault.payout", "vault.payoutScheduled"),
+            "A vault's first payout": ("vault.firstPayout", "vault.firstPayoutScheduled"),
+            "A succession": ("vault.succession", "vault.successionScheduled"),
+            "A freeze that rolls successions back": ("vault.freeze", "vault.freezeScheduled"),
         },
-        "Gas",
     ),
     "attester": Table(
         ("An attester", "Result"),

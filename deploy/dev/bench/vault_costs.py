@@ -14,8 +14,16 @@ GAS_STEPS: dict[str, tuple[str, ...]] = {
     "vault.deposit": ("later deposit",),
     "vault.firstPayout": ("first request", "first pay"),
     "vault.payout": ("later request", "later pay"),
+    "vault.succession": ("later succession",),
+    "vault.freeze": ("freeze",),
 }
-FIGURES: tuple[str, ...] = (*GAS_STEPS, "vault.attesterPercent", "vault.attesterMegabytes")
+# What a figure's name ends with under each of that test's rules.
+GAS_SUFFIXES: dict[str, str] = {"Osaka": "", "scheduled": "Scheduled"}
+FIGURES: tuple[str, ...] = (
+    *(figure + suffix for figure in GAS_STEPS for suffix in GAS_SUFFIXES.values()),
+    "vault.attesterPercent",
+    "vault.attesterMegabytes",
+)
 
 
 def measure(executable: Path) -> dict[str, list[float]]:
@@ -25,9 +33,13 @@ def measure(executable: Path) -> dict[str, list[float]]:
         return [json.loads(line) for line in output.splitlines() if line.startswith("{")]
 
     systems.run([ROOT / "deploy/dev/vault-tools.sh"], 900)
-    (gas,) = [found["gas"] for found in documents("test_contract_gas.py") if found["rules"] == "Osaka"]
+    gas = {found["rules"]: found["gas"] for found in documents("test_contract_gas.py")}
     (attester,) = documents("measure_attester.py")
-    return {figure: [sum(gas[step] for step in steps)] for figure, steps in GAS_STEPS.items()} | {
+    return {
+        figure + suffix: [sum(gas[rules][step] for step in steps)]
+        for figure, steps in GAS_STEPS.items()
+        for rules, suffix in GAS_SUFFIXES.items()
+    } | {
         "vault.attesterPercent": attester["percentsOfCore"],
         "vault.attesterMegabytes": attester["megabytes"],
     }
