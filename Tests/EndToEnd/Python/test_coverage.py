@@ -25,6 +25,7 @@ ROUTES_LEFT_OUT = {
     "/healthz /readyz": "they are for load balancers",
     "/v1/blocks /v1/blocks?from /v1/blocks?limit /v1/records?after": "binary data for relayers and attesters",
     "/v1/links/*?cursor": "`link` follows the pages by itself",
+    "/v1/keys?after /v1/keys?from": "a client follows the successions by itself",
     "/v1/certificates/*?votes": "the package does not verify votes",
 }
 # These calls pass any filter on, or set the parameters themselves.
