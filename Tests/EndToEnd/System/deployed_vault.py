@@ -49,7 +49,9 @@ def deploy(chain: LocalChain, folder: Path, node: str, overflow_account: str) ->
         "--daily-limit": "10000000",
         "--overflow-account": overflow_account,
     }
-    output = novation_vault("deploy", "--json", *(f"{name}={value}" for name, value in options.items()))
+    # The guardian is one key here, so that this program can thaw the vault.
+    arguments = ["--allow-weak-terms", *(f"{name}={value}" for name, value in options.items())]
+    output = novation_vault("deploy", "--json", *arguments)
     vault = str(json.loads(output)["vault"])
     chain.transact(guardian, chain.contract(vault, released_vault()).functions.thaw())
     return vault
