@@ -6,8 +6,10 @@ import Clearing
 import Client
 import CommandKit
 import Interchain
+import InterchainServices
 import Platform
 import Primitives
+import Verifier
 
 extension LinkCommand {
   struct Send: AsyncParsableCommand {
@@ -38,6 +40,8 @@ extension LinkCommand {
     @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
     @OptionGroup var signing: OwnerSigningOptions
 
+    private static let successionPatience: Duration = .seconds(5)
+
     private var cash: Amount { amount?.value ?? 0 }
 
     private func lifetime() throws -> Int64 {
@@ -65,6 +69,7 @@ extension LinkCommand {
       let positions: [MovedPosition] = try position.moved(on: signer.terms)
       let recipient: AccountID = try to.map(signer.account(named:)) ?? signer.account
       let (id, record, time): (LinkID, Link, Timestamp) = try await signer.read(link)
+      let peerKey = try await newestPeerKey(over: id, record, signer: signer)
       let parcel: ParcelEstimate? =
         positions.isEmpty
         ? nil
@@ -72,7 +77,7 @@ extension LinkCommand {
           positions, via: [record.local.account, signer.account], api: signer.api, terms: signer.terms)
       let charge: Amount = parcel?.charge(withCash: cash) ?? cash
       let transfer: LinkTransfer = LinkTransfer(
-        link: id, peerChain: peer.chain, peerKey: peer.groupKey, recipient: recipient, amount: cash,
+        link: id, peerChain: peer.chain, peerKey: peerKey, recipient: recipient, amount: cash,
         positions: positions,
         lifetime: try lifetime(), feeMax: try feeMax(over: record, charge: charge))
       var submission: NodeAPI.Submission = try await signer.submit(.send(transfer), clientID: clientId)
@@ -87,6 +92,25 @@ extension LinkCommand {
         }
       }
       try await follow(submission, signer: signer, until: deadline)
+    }
+
+    /// The holders of a retired key can open a link that descends from it, so the transfer names the newest successor that this user's
+    /// programs have verified. The link gets a moment to learn of that key too.
+    private func newestPeerKey(over id: LinkID, _ record: Link, signer: LinkSigner) async throws -> PublicKey {
+      let newest: PublicKey
+      do {
+        newest = try TrustedKey(peer.groupKey, memory: .standard).current()
+      } catch {
+        throw CommandFailure(.failed, "\(error)", hint: "nothing was sent")
+      }
+      guard newest != peer.groupKey else { return newest }
+      let deadline = ContinuousClock.now + min(Self.successionPatience, signer.timeout)
+      var link = record
+      while !link.pin.hasHad(newest), newest != link.peer.groupKey, .now < deadline {
+        try await Task.sleep(for: .milliseconds(250))
+        link = try await signer.api.link(id, timeout: signer.timeout).record
+      }
+      return newest
     }
 
     private func follow(_ sent: NodeAPI.Submission, signer: LinkSigner, until deadline: ContinuousClock.Instant)

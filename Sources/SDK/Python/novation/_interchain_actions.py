@@ -9,6 +9,7 @@ from ._actions import Action, by_instrument, positive
 from ._address import account_bytes
 from ._errors import InvalidInput
 from ._names import Names
+from ._trusted_key import TrustedKey
 from ._wire import (
     CONTRACTS,
     SECONDS,
@@ -146,6 +147,7 @@ class LinkSend(Action):
     """Sends cash and positions, which return unless the peer accepts them within `seconds`.
 
     Anybody can open a link, so take the peer's chain ID and group key from another source. Fees are paid on top.
+    If a client of this user has seen that key retire, its newest successor is signed instead.
     """
 
     link: str
@@ -159,7 +161,9 @@ class LinkSend(Action):
     seconds: Amount = 60
 
     def _encode(self, names: Names) -> bytes:
-        route = hex32(self.link, "link") + hex32(self.peer_chain, "peer_chain") + hex32(self.peer_key, "peer_key")
+        # The holders of a retired key can open a link that descends from it.
+        peer_key = TrustedKey(hex32(self.peer_key, "peer_key")).current
+        route = hex32(self.link, "link") + hex32(self.peer_chain, "peer_chain") + peer_key
         contents = money(self.amount, "amount") + by_instrument(self.positions or {}, CONTRACTS, "quantity", names)
         limits = positive(self.seconds, SECONDS, "seconds") + money(self.max_fee, "max_fee")
         return _action(_LINK, 2, route, account_bytes(self.to, "to"), contents, limits)

@@ -7,6 +7,7 @@ import Interchain
 import Ledger
 import Platform
 import Primitives
+import Threshold
 import Wire
 
 struct LinkCourier: Courier {
@@ -43,10 +44,12 @@ struct LinkCourier: Courier {
     let (survey, records): (CertifiedRecords, [Link?]) = try await read()
     watch.note(survey)
     let now: Instant = Clock.monotonic
-    // A link that only the target has opened waits for the source's sponsor.
+    // A link that only the target has opened waits for the source's sponsor. It follows successions meanwhile, or the holders of
+    // a retired key could connect it.
     let due: [(id: LinkID, record: Link)] = links.indices.compactMap { place in
-      let isDue: Bool = survey.entries[place].value != nil && blocked[links[place]]?.until ?? now <= now
-      return isDue ? records[place].map { (links[place], $0) } : nil
+      guard let record = records[place], blocked[links[place]]?.until ?? now <= now else { return nil }
+      let isDue = survey.entries[place].value != nil || !record.pin.certifies(survey.certificate)
+      return isDue ? (links[place], record) : nil
     }
     var pass: RelayPass = RelayPass()
     for step in try await serve(due, survey: survey) {

@@ -43,7 +43,9 @@ private func aBondNeedsNoPrices() throws(ScenarioFailure) {
 
 private func aLinkFollowsAMissedCommittee() throws(ScenarioFailure) {
   let clock = VirtualClock()
-  let (local, peer) = (SimulatedNetwork("a", clock: clock), SimulatedNetwork("b", clock: clock))
+  let local = SimulatedNetwork("a", clock: clock)
+  // Under version 6 a group key outlasts its committee.
+  let peer = SimulatedNetwork("b", clock: clock) { $0.version = 6 }
   let sponsor = local.traders[0]
   let desk = AccountID(subAccount: 1, of: sponsor.account)
   let end = LinkEnd(chain: peer.chain, groupKey: peer.groupKey, account: desk)

@@ -30,6 +30,7 @@ import Wire
   }
 
   @Test func aPinFollowsChangesOfValidatorsAndKeys() throws {
+    let network = SimulatedNetwork("b", clock: VirtualClock()) { $0.version = 6 }
     var pin = PeerPin(chain: network.chain, groupKey: network.groupKey)
     let newcomer = network.replaceValidator(at: 2)
     let records = network.certified(PeerPin.refreshNames(epoch: network.lastBlock.header.epoch))

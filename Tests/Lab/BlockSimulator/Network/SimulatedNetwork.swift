@@ -380,7 +380,7 @@ public final class SimulatedNetwork {
     let name = RecordName.certifiedSuccession(next.generation)
     history.overwrite([RecordChange(table: name.table, key: name.key, value: certified.wireBytes)])
     recordSuccession(activatedAt: height)
-    replaceValidator(at: seat)
+    reseat(seat)
     return certified
   }
 
@@ -405,8 +405,14 @@ public final class SimulatedNetwork {
   }
 
   /// Gives a seat to a new identity key and makes a block. On a shard the validators only approve the change here, and it takes
-  /// effect once its resharing has completed.
+  /// effect once its key generation has completed. From version 7 on, the group key changes too (REKEY-4).
   @discardableResult public func replaceValidator(at seat: Int) -> Signer {
+    guard genesis.market.anchor == nil, house.rules.retiresGroupKeys else { return reseat(seat) }
+    handOver(seat: seat)
+    return validators[seat]
+  }
+
+  @discardableResult private func reseat(_ seat: Int) -> Signer {
     drainEnvelopes()
     let newcomer: Signer = Self.validator("\(name) validator \(signers.count)", scheme: scheme)
     signers[newcomer.publicKey] = newcomer
@@ -430,6 +436,13 @@ public final class SimulatedNetwork {
   /// whether it is active.
   public func upgrade(bundles: Int = .max) -> Bool {
     let next = house.protocolVersion + 1
+    // REKEY-4 would otherwise generate a real key after the activation, and only a seeded one can certify records here.
+    let keySince = executor.system.keys.successions.last?.activatedAt ?? genesis.base
+    if genesis.market.anchor == nil, ProtocolRules(version: next).retiresGroupKeys,
+      house.hasValidatorLeft(after: keySince)
+    {
+      replaceGroupKey()
+    }
     approve(.upgrade(Upgrade(version: next, from: height + 2)))
     makeBlock()
     makeBlock(bundles: bundles)

@@ -27,9 +27,11 @@ extension NetworkTests {
         let ends = "--peer \(names[1 - side]) --as \(names[side])"
         let opened = try pair.must("link open \(ends) --subaccount 1 --allowance 9000 --key maker1", on: network)
         links.append(opened["link"].text)
+        // The first side follows its peer's new key before the second is open.
+        if side == 0 { try renewKey(of: pair.b, in: pair) }
+        #expect(pair.relayOnce().json["successions"].integer == side + 1)
       }
       try #require(links[0] == links[1])
-      #expect(pair.relayOnce().json["successions"].integer == 2)
 
       let before = try pair.cash("alice", on: pair.b)
       let send = "link send \(links[0]) --peer \(names[1]) --amount 4000 --within 1h --key alice"

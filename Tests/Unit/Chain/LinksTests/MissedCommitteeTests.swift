@@ -11,6 +11,7 @@ import Threshold
 
 @testable import LinksFixtures
 
+/// The peers run version 6, under which a group key outlasts its committee.
 @Suite struct MissedCommitteeTests {
   /// The network changes these seats, and then replaces its key.
   @discardableResult private func change(seats: [Int], of network: SimulatedNetwork) -> KeySuccession {
@@ -19,7 +20,7 @@ import Threshold
   }
 
   @Test func `LINK-12: every escrow empties after missed committees and keys, even if no validator is left`() throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(versionOfB: 6)
     pair.send(dollars(1_500))
     pair.relay(from: pair.a, to: pair.b)
     for seats in [[0, 1, 2, 3], [], [1]] { change(seats: seats, of: pair.b) }
@@ -48,7 +49,7 @@ import Threshold
   }
 
   @Test func `LINK-12: only the pinned key vouches for a committee, and only for a later one`() throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(versionOfB: 6)
     let early = CommitteeProof(certificate: pair.b.certified([]).certificate, header: pair.b.lastBlock.header)
     let founders = pair.b.validators
     let succession = change(seats: [0], of: pair.b)
@@ -82,7 +83,7 @@ import Threshold
   }
 
   @Test func `LINK-12: the day counts from the last block of the old key`() throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(versionOfB: 6)
     pair.skip(3 * Duration64.day)
     change(seats: [], of: pair.b)
     pair.relay(from: pair.b, to: pair.a)
@@ -96,7 +97,7 @@ import Threshold
   }
 
   @Test func `LINK-12: without a proof the planner names the obstacle and submits nothing`() throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(versionOfB: 6)
     change(seats: [0], of: pair.b)
     var round = RelayRound(link: pair.id, recordAtTarget: try pair.link(on: pair.a))
     while let names = round.wanted { round.receive(pair.b.certified(names)) }

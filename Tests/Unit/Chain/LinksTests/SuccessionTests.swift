@@ -91,6 +91,15 @@ import Wire
     #expect(pair.send(dollars(200_000)) == nil)
   }
 
+  @Test func `LINK-14: a link that a retired key has led astray refuses a sender who names its true successor`() {
+    let pair = LinkedPair()
+    let retired = pair.b.groupSigners[0]
+    pair.b.handOver()
+    let forged = pair.b.forgeSuccession(from: retired.publicKey, to: thief.publicKey, signedBy: retired)
+    #expect(pair.a.run(.follow(pair.id, forged), by: pair.dealer) == nil)
+    #expect(pair.send(1) == .wrongPeer && pair.plan(from: pair.b, to: pair.a) == .blocked(.wrongPeer))
+  }
+
   @Test func `LINK-14: a height that the outgoing key has pinned does not outlast it`() throws {
     let pair = LinkedPair()
     let names = PeerPin.refreshNames(epoch: pair.b.lastBlock.header.epoch)

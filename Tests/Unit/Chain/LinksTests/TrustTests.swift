@@ -134,7 +134,8 @@ import Wire
   }
 
   @Test func `LINK-11: a succession needs a quorum of the pinned committee`() throws {
-    let pair = LinkedPair()
+    // Only a peer of version 6 keeps its key when a validator leaves.
+    let pair = LinkedPair(versionOfB: 6)
     pair.b.replaceValidator(at: 0)
     pair.b.makeBlock()
     let newCommittee = pair.b.certified(PeerPin.refreshNames(epoch: pair.b.lastBlock.header.epoch))
@@ -152,7 +153,7 @@ import Wire
   }
 
   @Test func `LINK-11: the relayer keeps the pin fresh, and a stale pin neither sends nor follows`() throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(versionOfB: 6)
     let old = pair.b.certified(PeerPin.refreshNames(epoch: pair.b.lastBlock.header.epoch))
     let newcomer = pair.b.replaceValidator(at: 1)
     #expect(pair.relay(from: pair.b, to: pair.a) == 1)

@@ -7,8 +7,9 @@ import Sodium
 import Testing
 
 @Suite struct MissedCommitteeTests {
-  @Test func `LINK-12: a deposit arrives after the shard has missed committees and keys`() throws {
-    let world = World()
+  @Test(arguments: [6, newestProtocolVersion])
+  func `LINK-12: a deposit arrives after the shard has missed committees and keys`(version: ProtocolVersion) throws {
+    let world = World(version: version)
     for seat in 0..<2 {
       world.anchor.replaceValidator(at: seat)
       world.anchor.replaceValidator(at: seat + 2)
