@@ -9,8 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest.mock import patch
 
-from novation import ProofError, Verifier
+from novation import LinkSend, ProofError, Verifier
+from novation._actions import encode_actions
 from past_validators import Signer
+from test_encoding import NAMES
 
 CHAIN = "c4" * 32
 
@@ -31,6 +33,13 @@ class TrustedKeyTests(unittest.TestCase):
             verifier = self.verifier(generation)
             verifier.follow(self.successions)
             self.assertEqual(verifier.group_key, self.newest)
+
+    def test_a_transfer_over_a_link_names_no_key_that_is_known_to_be_retired(self) -> None:
+        first = self.signers[0].public
+        send = LinkSend("1" * 64, "2" * 64, 250, peer_chain=CHAIN, peer_key=first.hex(), max_fee=1)
+        self.assertIn(first, encode_actions([send], NAMES)[0])
+        self.verifier().follow(self.successions)
+        self.assertIn(bytes.fromhex(CHAIN + self.newest), encode_actions([send], NAMES)[0])
 
     def test_other_verifiers_take_the_step_even_while_they_run(self) -> None:
         running = self.verifier()
