@@ -124,9 +124,9 @@ import Wire
     #expect(chamber.house.isNextChangeForNewGroupKey && chamber.house.validatorsAfterNextChange == members)
     chamber.block([.scheduleNext])
     chamber.block([.failAttempt(.tooFewDealings)])
-    #expect(chamber.outcome(2) == .retrying(.tooFewDealings) && chamber.house.isNextChangeForNewGroupKey)
+    #expect(chamber.outcome(of: 2) == .retrying(.tooFewDealings) && chamber.house.isNextChangeForNewGroupKey)
     chamber.enact()
-    #expect(chamber.outcome(2) == .inForce && chamber.house.validators == members)
+    #expect(chamber.outcome(of: 2) == .inForce && chamber.house.validators == members)
     #expect(!chamber.house.isNextChangeForNewGroupKey)
   }
 
