@@ -16,6 +16,8 @@ struct CertifiedState {
   let voters: Int?
   /// The key that has signed it; nil if only the votes are trusted.
   let trustedKey: PublicKey?
+  /// As printed. Only those that led from the trusted key have been checked.
+  let successions: [String]
   /// The document as it must be printed.
   let expected: JSONValue
 
@@ -71,6 +73,7 @@ struct CertifiedState {
     }
     self.header = header
     stateRoot = root
+    self.successions = successions ?? []
     trustedKey = verifier.key == nil ? nil : printedKey
     voters = votes?.entries.count
     var expected = CertificateDocument(certificate, header: header, chain: chain, groupKey: printedKey)

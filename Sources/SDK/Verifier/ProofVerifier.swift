@@ -64,6 +64,8 @@ public struct ProofReport: Codable, Sendable, Equatable {
   public var underlyings: [String] = []
   /// The header that the group signed. It is not printed.
   var certifiedHeader: Header?
+  /// Those that came with the certificate, checked or not. They are not printed.
+  var successions: [String] = []
 
   private enum CodingKeys: String, CodingKey {
     case kind, chainId, height, stateRoot, timestamp, groupKey, keyConfirmedAt, keyDoubt, voters, proven, unproven,
@@ -269,7 +271,7 @@ public struct ProofVerifier: Sendable {
       kind: kind, chainId: chain.hex, height: certified.header.height, stateRoot: certified.stateRoot.hex,
       timestamp: ISO8601.format(certified.header.timestamp), groupKey: certified.trustedKey?.hex,
       voters: certified.voters, proven: comparison.proven, unproven: comparison.unproven + also,
-      values: expected, certifiedHeader: certified.header)
+      values: expected, certifiedHeader: certified.header, successions: certified.successions)
   }
 }
 

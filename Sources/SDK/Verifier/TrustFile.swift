@@ -33,7 +33,7 @@ public struct TrustFile: Sendable {
   public var groupKey: PublicKey { pin.groupKey }
   /// False until a proof has shown who the validators are. Such a pin cannot follow the replacement of a lost key.
   public var hasCommittee: Bool { !pin.committee.keys.isEmpty }
-  /// Whether the pin began with another key. The file does not record if a succession or the operator replaced that.
+  /// Whether another key came before the pinned one. The file does not record if a succession or the operator replaced that.
   public var hasRetiredKeys: Bool { !pin.retiredKeys.isEmpty }
 
   public func hasRetired(_ key: PublicKey) -> Bool { pin.retiredKeys.contains(key) }
@@ -138,6 +138,7 @@ public struct TrustFile: Sendable {
         """)
     }
     isKeyUnproven = false
+    retirePredecessors(in: report.successions)
     let named: [PublicKey]? = ([pin.committee.keys] + candidates).first { keys in
       !keys.isEmpty && Committee(chain: pin.chain, epoch: header.epoch, keys: keys).setHash == header.validatorSetHash
     }
@@ -172,7 +173,26 @@ public struct TrustFile: Sendable {
     } catch {
       throw ProofFault(explanation(of: error))
     }
-    pin = next
+    // The signers may have left with this very succession, so they stay pinned only if the new key names them too.
+    candidates.append(next.committee.keys)
+    pin = next.forgettingCommittee
+  }
+
+  /// Notes the keys from before the file's first, so that one of them cannot be given later and taken for a confirmed new key.
+  /// Each has signed its own retirement, so whoever adds to the list can retire only keys that he holds.
+  private mutating func retirePredecessors(in printed: [String]) {
+    var known = Set(pin.retiredKeys + [pin.groupKey])
+    var earlier: [PublicKey] = []
+    for text in printed.reversed() {
+      guard let succession = CertifiedSuccession(printed: text), !known.contains(succession.oldKey),
+        known.contains(succession.next.newKey), succession.isSigned(chain: pin.chain)
+      else { continue }
+      known.insert(succession.oldKey)
+      earlier.append(succession.oldKey)
+    }
+    pin = KeyPin(
+      chain: pin.chain, groupKey: pin.groupKey, retiredKeys: earlier.reversed() + pin.retiredKeys,
+      committee: pin.committee, height: pin.height, time: pin.time)
   }
 
   private func explanation(of refusal: SuccessionRefusal) -> String {
@@ -221,5 +241,13 @@ public struct TrustFile: Sendable {
   private static func key(_ text: String, _ name: String) throws(ProofFault) -> PublicKey {
     guard let key = PublicKey(hex: text) else { throw ProofFault("\(name) is not 64 hex digits") }
     return key
+  }
+}
+
+extension KeyPin {
+  fileprivate var forgettingCommittee: KeyPin {
+    KeyPin(
+      chain: chain, groupKey: groupKey, retiredKeys: retiredKeys, committee: KeyCommittee(keys: [], threshold: 0),
+      height: height, time: time)
   }
 }

@@ -82,8 +82,9 @@ public final class TrustedKey: Sendable {
   public func follow(printed: [String], chain: Digest) throws(ProofFault) {
     var successions: [CertifiedSuccession] = []
     for text in printed {
-      guard let bytes = Hex.decode(text), let succession = try? WireReader.decode(CertifiedSuccession.self, from: bytes)
-      else { throw ProofFault("a succession of the group key is malformed") }
+      guard let succession = CertifiedSuccession(printed: text) else {
+        throw ProofFault("a succession of the group key is malformed")
+      }
       successions.append(succession)
     }
     try follow(successions, chain: chain)
@@ -139,5 +140,15 @@ public final class TrustedKey: Sendable {
       FORGERY: the group key \(old.hex) has certified two successors, first \(followed.hex) and now \(rival.hex). \
       Ask validators whom you trust which is theirs. Only if it is the second, \(removal)pin that key
       """)
+  }
+}
+
+extension CertifiedSuccession {
+  /// Nil unless the text is exactly its bytes in hexadecimal.
+  init?(printed text: String) {
+    guard let bytes = Hex.decode(text), let succession = try? WireReader.decode(Self.self, from: bytes) else {
+      return nil
+    }
+    self = succession
   }
 }

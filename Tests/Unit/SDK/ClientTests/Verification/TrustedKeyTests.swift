@@ -145,4 +145,44 @@ import Wire
     let verifier = try ProofVerifier(chain: chain, trusting: stored.key(memory: nil))
     #expect(verifier.refuses(try withdrawal(by: signers[2], bringing: []), "fetch the proof again"))
   }
+
+  @Test func `REKEY-6 a trust file that began late cannot be moved back to an earlier key`() throws {
+    var file = TrustFile(chain: chain, groupKey: signers[5].publicKey)
+    let unsigned = succession(stranger, signers[0], signedBy: signers[0])
+    let proof = try withdrawal(by: signers[5], bringing: [unsigned] + successions)
+    _ = try file.verify(proof.bytes, with: ProofVerifier(chain: chain, trusting: file.key(memory: nil)), now: 0)
+    let hasMoved = file.confirm(signers[0].publicKey)
+    #expect(!hasMoved && file.groupKey == signers[5].publicKey && !file.hasRetired(stranger.publicKey))
+  }
+
+  @Test func `REKEY-6 a committee that has endorsed one succession cannot endorse the next`() throws {
+    let members = try ProofFixture().keys
+    let committee = JSONValue.array(members.map { .string($0.publicKey.hex) })
+    func keys(from old: SigningKey, to new: SigningKey) -> [UInt8] {
+      let message = KeySuccession(
+        generation: 1, oldKey: old.publicKey, newKey: new.publicKey, height: 9, committee: members.map(\.publicKey)
+      ).signingBytes(chain: chain)
+      let signatures: [JSONValue] = members.indices.map {
+        ["validator": .integer(Int64($0)), "signature": .string(members[$0].sign(message).hex)]
+      }
+      let succession: JSONValue = [
+        "generation": 1, "oldKey": .string(old.publicKey.hex), "newKey": .string(new.publicKey.hex), "height": 9,
+        "activatedAt": 10, "committee": committee, "signatures": .array(signatures),
+      ]
+      let document: JSONValue = [
+        "chainId": .string(chain.hex), "groupKey": .string(new.publicKey.hex), "generation": 1, "state": "active",
+        "committee": committee, "successions": [succession], "height": 11, "stateRoot": .string(Digest.zero.hex),
+        "consistency": "local",
+      ]
+      return document.bytes
+    }
+    let stored: JSONValue = [
+      "chainId": .string(chain.hex), "groupKey": .string(signers[0].publicKey.hex), "retiredKeys": [],
+      "committee": committee, "height": 5, "timestamp": "1970-01-01T00:00:00Z",
+    ]
+    var file = try TrustFile(stored.bytes)
+    try file.follow(keys(from: signers[0], to: signers[1]), now: 0)
+    #expect(throws: ProofFault.self) { try file.follow(keys(from: signers[1], to: stranger), now: 0) }
+    #expect(file.groupKey == signers[1].publicKey)
+  }
 }
