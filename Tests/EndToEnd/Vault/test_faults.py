@@ -8,7 +8,7 @@ from local_chain import USD
 from signed_proofs import little
 from vault_ethereum import PAID, new_wallet
 from vault_network import VaultNetwork
-from vault_processes import Service, eventually, eventually
+from vault_processes import Service, eventually
 
 
 class OrdinaryFaultTests(unittest.TestCase):

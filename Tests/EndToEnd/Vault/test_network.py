@@ -383,6 +383,14 @@ class GuardTests(unittest.TestCase):
         vault.thaw()
         self.attester.wait_until_untroubled()
 
+        # An announced key that the network retires during the notice is enacted together with its succession.
+        renew_the_key()
+        vault.announce(net.house.identity())
+        renew_the_key()
+        advance_clock(net.chain, vault.functions.announced_for().call())
+        send_successions(vault.guardian)
+        self.assertEqual(len(vault.logs("Enacted")), 1)
+
 
 class GenesisTests(unittest.TestCase):
     def create(self, *options: str) -> tuple[subprocess.CompletedProcess[str], Any]:

@@ -14,11 +14,11 @@ import VaultServices
 import Wire
 
 extension VaultContract {
-  fileprivate static let resumed: CommandFailure = CommandFailure(
+  static let resumed: CommandFailure = CommandFailure(
     .failed, "the network has resumed, and the vault does not accept it yet", hint: "see `novation vault status`")
 
   /// The vault at the newest block. Throws unless it accepts this network's proofs.
-  func currentReport(for terms: NetworkTerms, withdrawals: [EthereumHash] = []) async throws -> (
+  fileprivate func currentReport(for terms: NetworkTerms, withdrawals: [EthereumHash] = []) async throws -> (
     EthereumBlock, VaultReport
   ) {
     let block = try await block(.latest)

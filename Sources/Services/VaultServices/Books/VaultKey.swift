@@ -25,6 +25,8 @@ public enum VaultKey: Equatable, Sendable {
   case unknown
 
   private static let timeout: Duration = .seconds(10)
+  /// A node may not have stored a recent block yet, or may have joined after it. Even an idle chain makes this many in ten minutes.
+  private static let recentBlocks: Height = 600
 
   /// Pure.
   /// - Parameters:
@@ -64,6 +66,7 @@ public enum VaultKey: Equatable, Sendable {
     if let height = successions(in: keys, from: key).first?.activatedAt {
       let block = try? await api.read(BlockDocument.self, at: RequestPath("blocks", String(height)), timeout: timeout)
       retiredAt = block.flatMap { ISO8601.parse($0.timestamp) }
+      if retiredAt == nil, keys.height - min(height, keys.height) < recentBlocks { retiredAt = survey.holdings.time }
     }
     let isRetired = try await vault.isRetired(key, at: survey.latest)
     return VaultKey(key, among: keys, next: next?.newKey, isRetired: isRetired, retiredAt: retiredAt)

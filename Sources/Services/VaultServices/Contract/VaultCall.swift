@@ -59,6 +59,9 @@ public struct VaultCall: Equatable, Sendable {
     return VaultCall("follow", types, [.tuple(fields)], to: vault)
   }
 
+  /// Only the guardian may send it.
+  public static func enact(at vault: EthereumAddress) -> VaultCall { VaultCall("enact", "", [], to: vault) }
+
   public static func pay(_ withdrawal: EthereumHash, at vault: EthereumAddress) -> VaultCall {
     VaultCall("pay", "bytes32", [.bytes32(withdrawal)], to: vault)
   }
