@@ -66,7 +66,7 @@ class PayerTests(ServiceCase):
         self.start_payer(daily_gas=GWEI)
         number = self.withdraw(20)
         self.assertEqual(self.sent_in_a_pass(), [("request", number)])
-        flood = self.network.new_trader(1_000).submit(*[Withdraw(20, OTHER_PAYEE, self.source)] * 20).withdrawals
+        flood = self.network.new_trader(1_000).submit(*[Withdraw(20, OTHER_PAYEE, self.source)] * 16).withdrawals
         self.chain.mine()
         self.chain.warp(DISPUTE_SECONDS)
         self.assertEqual((self.sent_in_a_pass(), self.problems()), ([("pay", number)], {"funds"}))
@@ -158,7 +158,8 @@ class WatcherTests(ServiceCase):
         self.request_forged()
         self.chain.finalize()
         self.chain.node.holds_transactions = True
-        fee = Wei(900 * GWEI)
+        # A node's cap of one ether on a transaction's fees leaves room to outbid this twice.
+        fee = Wei(50 * GWEI)
         self.chain.send(self.freezer, {"to": self.user.address, "maxFeePerGas": fee, "maxPriorityFeePerGas": fee})
         self.perform()
         self.perform()

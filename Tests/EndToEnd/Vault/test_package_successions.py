@@ -18,7 +18,7 @@ class SuccessionCase(ServiceCase):
         return str(self.vault.functions.network().call()[1].hex())
 
     def send_true_succession(self, sender: Any = None) -> None:
-        certified = Ledger(self.network.client).key_chain().certified_after(self.vault_key())
+        certified = Ledger(self.network.client).key_chain(self.vault_key()).certified_after(self.vault_key())
         assert certified is not None
         call: Any = {"to": self.vault.address, "data": follow_call(self.contract, certified).data, "gas": 3_000_000}
         self.chain.transact(sender or self.user, call)
@@ -97,6 +97,12 @@ class WatcherTests(SuccessionCase):
         self.perform()
         self.assertEqual((self.is_frozen(), self.problems()), (False, set()))
 
+        # Nothing is in dispute, so a node that is down puts no deadline at risk.
+        self.chain.warp(DISPUTE_SECONDS)
+        self.link.unlink()
+        self.perform()
+        self.assertEqual(self.problems(), {"node"})
+
     def test_a_retired_key_s_false_succession_is_rolled_back_and_the_guardian_sends_the_true_one(self) -> None:
         self.create_vault()
         self.start_watcher()
@@ -151,6 +157,11 @@ class TraderTests(SuccessionCase):
         self.mine_each_transaction(warp=DISPUTE_SECONDS)
         vault.claim(self.wallet, number)
         self.assertEqual((self.chain.token_balance(PAYEE), self.vault_key()), (25 * USD, keys[-1]))
+
+    def test_a_pinned_client_takes_a_vault_s_earlier_key_only_with_a_proof(self) -> None:
+        former, stranger = self.network.group_key, Network.named("a stranger").group_key.hex()
+        pinned = self.enterContext(Client(self.network.socket, group_key=self.network.renew_group_key()))
+        self.assertEqual([Ledger(pinned).proves_key(key) for key in (former, stranger)], [True, False])
 
     def test_deploy_takes_the_present_key_and_verify_outlasts_the_next(self) -> None:
         first = self.network.group_key

@@ -174,7 +174,7 @@ class Contract:
 
         @cache
         def entry(index: int) -> Succession:
-            return self._read(lambda old, new, time: Succession(old.hex(), new.hex(), time), at, "successions", index)
+            return self._read(lambda row: Succession(row[0].hex(), row[1].hex(), row[2]), at, "successions", index)
 
         if count == 0 or entry(count - 1).ready_at <= at.time:
             return []

@@ -120,7 +120,7 @@ def _terms(plan: Plan, client: Client, custody: Custody) -> Terms:
         raise InvalidInput(f"clients check destinations only for a source named {VAULT_SOURCE} or {VAULT_SOURCE}-...")
     if custody.payment_period <= plan.dispute_period:
         raise InvalidInput(f"the dispute period must be shorter than the payment period of {custody.payment_period} s")
-    group_key = Ledger(client).key_chain().present
+    group_key = Ledger(client).key_chain(None).present
     if group_key is None:
         raise NovationError("the validators have not generated the group key yet")
     # A client with a pinned key has followed its successions, and has verified a proof under the last.

@@ -16,7 +16,7 @@ class KeyChain:
 
     # None until the validators have generated the first.
     present: str | None
-    # For each retired key: the next one, and the bytes by which it certified that, unless it was lost.
+    # For each retired key that was asked for: the next one, and the bytes that certify it, unless the key was lost.
     successors: dict[str, tuple[str, bytes | None]]
 
     @classmethod

@@ -28,6 +28,7 @@ _WITHDRAWALS_TABLE: int = 8
 _SOURCES_TABLE: int = 51
 _NEXT_KEYS_TABLE: int = 165
 _RECORDS_PER_READ: int = 4096
+_LAST_GENERATION: int = 2**32 - 1
 # A node waits this long for a quorum. A client waits longer for the node, and so learns why there is no answer.
 _QUORUM_SECONDS: int = 3
 _SERVICE_TIMEOUT_SECONDS: int = 2 * _QUORUM_SECONDS
@@ -140,8 +141,32 @@ class Ledger:
         names = [(_WITHDRAWALS_TABLE, _key(number)) for number in numbers]
         return run_blocking(self.client._fetch(_request(names, is_local), read))
 
-    def key_chain(self, *, is_local: bool = False) -> KeyChain:
-        return run_blocking(self.client._read("/v1/keys", _consistency(is_local), KeyChain.read))
+    def key_chain(self, since: str | None, *, is_local: bool = False) -> KeyChain:
+        """The present key, and the successions from the key `since` on. All of them could exceed a reply's bound."""
+        selection = {"after": str(_LAST_GENERATION)} if since is None else {"from": since}
+        return run_blocking(self.client._read("/v1/keys", _consistency(is_local) | selection, KeyChain.read))
+
+    def proves_key(self, key: str) -> bool:
+        """Whether a client that has pinned a group key can prove that this one is, was or is about to be the network's.
+
+        A succession that leads to the pinned key would prove nothing, because anybody can sign one with their own key.
+        """
+        pin = self.client._pin
+        if (verifier := pin.verifier) is None or pin.knows(key):
+            return True
+
+        def record(old_key: bytes) -> bytes | None:
+            query = {"proof": "true", "consistency": "local"}
+            request = Request("/v1/records", query, counted([bytes([_NEXT_KEYS_TABLE]) + sized(old_key)]))
+            fetch = self.client._fetch(
+                request, lambda reply: verifier._record_or_absence(reply, _NEXT_KEYS_TABLE, old_key)
+            )
+            return run_blocking(fetch)[1]
+
+        # A proof brings the successions that the client lacks.
+        if record(bytes.fromhex(key)) is not None or pin.knows(key):
+            return True
+        return (record(bytes.fromhex(verifier.group_key)) or b"").startswith(bytes.fromhex(key))
 
     def next_keys(self, keys: Sequence[str], *, is_local: bool = False) -> tuple[dict[str, str], int]:
         """The successor that each of these group keys has named, if any, and the ledger's time in seconds (REKEY-5).

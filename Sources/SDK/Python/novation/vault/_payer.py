@@ -110,7 +110,7 @@ class Payer:
 
     def _follow(self, ledger: Ledger, key: str, block: Block) -> bool:
         """Returns whether a succession is on its way. It takes the place of a withdrawal's step that is waiting."""
-        certified = ledger.key_chain(is_local=True).certified_after(key)
+        certified = ledger.key_chain(key, is_local=True).certified_after(key)
         if certified is None or not self._contract.release().follows:
             self._health.clear("succession")
             return False

@@ -8,7 +8,7 @@ the vault earlier. A vault that merely lags is never frozen, because a freeze wo
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from ._contract import Contract, Succession
+from ._contract import Contract, Network, Succession
 from ._disputes import Disputes
 from ._ethereum import Block
 from ._health import Health
@@ -37,7 +37,8 @@ def compare(ledger: Ledger, claims: Sequence[KeyClaim], is_local: bool) -> tuple
     """The `compare` of `Disputes`."""
     old_keys = [claim.old_key for claim in claims if isinstance(claim, Succession)]
     # The chain of keys comes first, so that a key which takes over between the two reads is in the second.
-    keys = ledger.key_chain(is_local=is_local)
+    held = next((claim.key for claim in claims if isinstance(claim, HeldKey)), None)
+    keys = ledger.key_chain(held, is_local=is_local)
     named, ledger_time = ledger.next_keys([*old_keys, *filter(None, [keys.present])], is_local=is_local)
     faults: dict[KeyClaim, str] = {}
     for claim in claims:
@@ -59,6 +60,8 @@ class SuccessionCheck:
         self._health: Health = health
         self._freeze: Callable[[str, Succession | None], None] = freeze
         self._disputes: Disputes[KeyClaim] = Disputes(contract, node, health, "succession in dispute", compare)
+        # The vault's network, and its key until the ledger has confirmed it. A ledger never forgets a key.
+        self._network: Network | None = None
         self._held: HeldKey | None = None
         # The retired key that the vault has, and Ethereum's time when it was first seen to be retired.
         self._lag: tuple[str, int] | None = None
@@ -67,16 +70,27 @@ class SuccessionCheck:
         try:
             block = self._disputes.latest_block()
             network = self._contract.network(block)
-            if self._held is None or self._held.key != network.group_key:
-                self._held = HeldKey(network.group_key, block.time + self._disputes.period)
-            claims: list[KeyClaim] = [*self._contract.disputed_successions(block), self._held]
-            self._disputes.judge(network.chain_id, claims, self._freeze_if_still_there)
+            if network != self._network:
+                self._network, self._held = network, HeldKey(network.group_key, block.time + self._disputes.period)
+            self._judge(network.chain_id, [*self._contract.disputed_successions(block), *filter(None, [self._held])])
             self._disputes.note_all_judged()
         finally:
             self._disputes.note_deadline()
         self._note_lag(network.chain_id, network.group_key, block)
 
-    def _freeze_if_still_there(self, faults: dict[KeyClaim, str], _ledger_time: int) -> None:
+    def _judge(self, chain_id: str, claims: list[KeyClaim]) -> None:
+        forged: set[KeyClaim] = set()
+
+        def convict(faults: dict[KeyClaim, str], _ledger_time: int) -> None:
+            forged.update(faults)
+            self._freeze_if_still_there(faults)
+
+        if claims:
+            self._disputes.judge(chain_id, claims, convict)
+        if self._held not in forged:
+            self._held = None
+
+    def _freeze_if_still_there(self, faults: dict[KeyClaim, str]) -> None:
         """A frozen vault still follows successions, so a false one needs another freeze. A false key alone does not."""
         block = self._contract.ethereum.block()
         for succession in self._contract.disputed_successions(block):
@@ -90,7 +104,7 @@ class SuccessionCheck:
 
     def _note_lag(self, chain_id: str, key: str, block: Block) -> None:
         with ledger_of(self._node, chain_id) as ledger:
-            keys = ledger.key_chain(is_local=True)
+            keys = ledger.key_chain(key, is_local=True)
         if key not in keys.successors:
             self._lag = None
         elif self._lag is None or self._lag[0] != key:

@@ -183,7 +183,7 @@ class Vault:
         """Gives the vault the network's present group key, under which nodes prove. Returns the vault's key."""
         while True:
             key = self._group_key()
-            certified = Ledger(self._client).key_chain().certified_after(key)
+            certified = Ledger(self._client).key_chain(key).certified_after(key)
             if certified is None:
                 return key
             try:
@@ -194,7 +194,7 @@ class Vault:
                     raise
 
     def _has_key_changed(self, key: str) -> bool:
-        return self._group_key() != key or Ledger(self._client).key_chain().certified_after(key) is not None
+        return self._group_key() != key or Ledger(self._client).key_chain(key).certified_after(key) is not None
 
     def _group_key(self) -> str:
         return self._contract.network(self._contract.ethereum.block()).group_key
@@ -228,11 +228,13 @@ class Vault:
     def _is_own_key(self, network: Network) -> bool:
         """Whether it is the present key, one from which the vault can follow to that, or the one about to take over."""
         ledger, key = Ledger(self._client), network.group_key
-        keys = ledger.key_chain(is_local=True)
+        if not ledger.proves_key(key):
+            return False
+        keys = ledger.key_chain(key, is_local=True)
         if key == keys.present or (self._contract.release().follows and keys.leads_on_from(key)):
             return True
         # The node may be behind.
-        keys = ledger.key_chain()
+        keys = ledger.key_chain(None)
         return keys.present is not None and key in (keys.present, *ledger.next_keys([keys.present])[0].values())
 
 
