@@ -21,6 +21,6 @@ public struct StateProgress: Sendable, Hashable {
   public var total = 0
   /// CKPT-1: nothing that this node trusts vouches for the states that it is offered.
   public var needsInvitation: Bool = false
-  /// REKEY-8: the reason for that is a group key that has certified two successors.
+  /// REKEY-8: the reason for that is a group key with two successors.
   public var hasSeenForgedSuccession: Bool = false
 }

@@ -140,8 +140,9 @@ public struct StateSynchronizer {
   public mutating func take(_ successions: [KeySuccession], from peer: ValidatorIndex, pin: KeyPin?, now: Timestamp) {
     guard search?.askedForSuccessions.remove(peer) != nil, let pin else { return }
     var followed = trust(from: pin.groupKey) ?? SyncTrust(pin)
+    let former = followed
     followed.follow(successions, now: now, scheme: scheme)
-    trust = followed
+    moveTrust(from: former, to: followed)
   }
 
   /// REKEY-8: a peer's answer to a `SuccessionPage.query`. `pin` is that of the node's trust point.
@@ -155,14 +156,19 @@ public struct StateSynchronizer {
       return accuse(peer, of: "successions that do not decode", into: &effects)
     }
     var followed = trust(from: pin.groupKey) ?? SyncTrust(pin)
-    let (formerKey, start) = (followed.key, followed.start(for: peer))
+    let former = followed
     if !followed.follow(page, from: peer) { accuse(peer, of: "a succession with an invalid signature", into: &effects) }
-    trust = followed
-    if page.successions.count == SuccessionPage.countMax, followed.start(for: peer) != start {
+    moveTrust(from: former, to: followed)
+    if page.successions.count == SuccessionPage.countMax, followed.start(for: peer) != former.start(for: peer) {
       search?.withMoreSuccessions.insert(peer)
     }
-    guard followed.key != formerKey else { return }
-    // Whatever has been offered so far is under a key that is retired now.
+  }
+
+  /// Drops what has been offered so far if a key or a committee that may have vouched for it is retired now. The committee can
+  /// retire alone, when identity keys had already led to the key that is then certified.
+  private mutating func moveTrust(from former: SyncTrust, to followed: SyncTrust) {
+    trust = followed
+    guard followed.key != former.key || followed.retiredCommittee != former.retiredCommittee else { return }
     fetch = nil
     search?.best = nil
     search?.offered = [:]

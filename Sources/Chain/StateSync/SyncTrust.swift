@@ -15,6 +15,8 @@ public struct SyncTrust {
   /// The key of the trust point.
   let origin: PublicKey
   private var pin: KeyPin
+  /// Where identity keys alone lead from the trust point. It is kept apart, so that it can contradict a certified succession.
+  private var endorsed: KeyPin
   /// How many of the pin's retired keys the trust point had already. Whatever they sign means nothing.
   private let retiredBefore: Int
   private var reached: [ValidatorIndex: PublicKey] = [:]
@@ -26,6 +28,7 @@ public struct SyncTrust {
   public init(_ pin: KeyPin) {
     origin = pin.groupKey
     self.pin = pin
+    endorsed = pin
     retiredBefore = pin.retiredKeys.count
   }
 
@@ -39,7 +42,9 @@ public struct SyncTrust {
 
   /// REKEY-3: successions that only identity keys have signed. Those that the pin cannot follow are ignored.
   public mutating func follow(_ successions: [KeySuccession], now: Timestamp, scheme: SignatureScheme) {
-    try? pin.follow(successions, now: now, scheme: scheme)
+    try? endorsed.follow(successions, now: now, scheme: scheme)
+    if retiredCommittee == nil { pin = endorsed }
+    compareWithEndorsed()
   }
 
   /// REKEY-6: follows the page as far as it connects. Returns false if a succession lacks the signature that it claims.
@@ -47,12 +52,13 @@ public struct SyncTrust {
     for succession in page.successions where !isForked {
       guard let place = place(of: succession.oldKey) else { return true }
       if retiredCommittee == nil || place == pin.retiredKeys.count {
-        // Until now the pin has moved by identity keys at most, and the word of the group key goes before theirs.
+        // The first certified one retires the pinned committee, and with it whatever that has signed afterwards.
         var moved = pin(rewoundTo: place)
         guard (try? moved.follow(succession)) != nil else { return false }
         if retiredCommittee == nil { reached = [:] }
         (pin, retiredCommittee) = (moved, succession.certificate.epoch)
-      } else if succession.next.newKey != successor(ofKeyAt: place) {
+        compareWithEndorsed()
+      } else if succession.next.newKey != pin.successor(ofKeyAt: place) {
         guard succession.isSigned(chain: pin.chain) else { return false }
         isForked = true
       }
@@ -61,13 +67,15 @@ public struct SyncTrust {
     return true
   }
 
+  /// A hand-over can go on without a certificate (REKEY-5), and the old key's holders could then certify another successor.
+  private mutating func compareWithEndorsed() {
+    let places = retiredBefore..<min(pin.retiredKeys.count, endorsed.retiredKeys.count)
+    if places.contains(where: { pin.successor(ofKeyAt: $0) != endorsed.successor(ofKeyAt: $0) }) { isForked = true }
+  }
+
   /// Among all keys of the chain, oldest first. Nil for one that is unknown, or older than the trust point.
   private func place(of key: PublicKey) -> Int? {
     key == pin.groupKey ? pin.retiredKeys.count : pin.retiredKeys[retiredBefore...].lastIndex(of: key)
-  }
-
-  private func successor(ofKeyAt place: Int) -> PublicKey {
-    place + 1 < pin.retiredKeys.count ? pin.retiredKeys[place + 1] : pin.groupKey
   }
 
   private func pin(rewoundTo place: Int) -> KeyPin {
@@ -75,6 +83,13 @@ public struct SyncTrust {
     return KeyPin(
       chain: pin.chain, groupKey: pin.retiredKeys[place], retiredKeys: Array(pin.retiredKeys[..<place]),
       committee: pin.committee, height: pin.height, time: pin.time)
+  }
+}
+
+extension KeyPin {
+  /// `place` is that of a retired key.
+  fileprivate func successor(ofKeyAt place: Int) -> PublicKey {
+    place + 1 < retiredKeys.count ? retiredKeys[place + 1] : groupKey
   }
 }
 

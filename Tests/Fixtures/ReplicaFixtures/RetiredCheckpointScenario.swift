@@ -14,6 +14,10 @@ struct RetiredCheckpointScenario {
   private static let patience: Instant = 120 * Duration64.second
 
   private let cluster: Cluster = Cluster(seed: 1, epochBlocks: 4_000)
+  /// The certified succession comes only after the node has followed its endorsed form, and has begun to fetch the checkpoint.
+  private let isPageLate: Bool
+
+  init(isPageLate: Bool = false) { self.isPageLate = isPageLate }
 
   /// What went wrong; nil is what is expected.
   func run() -> String? {
@@ -29,6 +33,11 @@ struct RetiredCheckpointScenario {
       guard to == victim, case .state(.newest, _) = message else { return message }
       offers += 1
       return .state(.newest, retired)
+    }
+    cluster.heldBack = { message, _, to in
+      guard isPageLate, to == victim, case .state(let query, _) = message, query != .newest else { return 0 }
+      // The chunks come later still.
+      return (SuccessionPage.key(of: query) == nil ? 1_000 : 500) * Duration64.millisecond
     }
     let node = cluster.nodes[cluster.addObserver(invitation: invitation)]
     // Long enough to take an offer that only one peer makes.

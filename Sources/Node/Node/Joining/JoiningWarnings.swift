@@ -42,7 +42,7 @@ public enum JoiningWarnings {
     guard let progress = replica.stateProgress, progress.needsInvitation else { return nil }
     guard !progress.hasSeenForgedSuccession else {
       return
-        "a group key that this node trusted has certified two different successors, so somebody has the shares of a quorum "
+        "a group key that this node trusted has two different successors, so somebody has the secrets of a quorum "
         + "of its holders and is forging a chain; \(advice)"
     }
     return

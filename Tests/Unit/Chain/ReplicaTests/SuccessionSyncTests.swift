@@ -76,8 +76,9 @@ import Wire
     #expect(try trust.key == key(count) && trust.retiredCommittee == Epoch(count - 1))
   }
 
-  @Test func `REKEY-8: an old invitation leads to the new key's state, and never to the retired key's`() {
-    #expect(RetiredCheckpointScenario().run() == nil)
+  @Test(arguments: [false, true])
+  func `REKEY-8: an old invitation leads to the new key's state, and never to the retired key's`(isPageLate: Bool) {
+    #expect(RetiredCheckpointScenario(isPageLate: isPageLate).run() == nil)
   }
 
   @Test func `REKEY-8: a key that the trust point has retired moves nothing, and a false signature is noticed`() throws
@@ -112,6 +113,15 @@ import Wire
     _ = trust.follow(try page((0, 1)), from: 0)
     trust.follow(forged, now: 0, scheme: .ed25519)
     #expect(try trust.key == key(1))
+  }
+
+  @Test(arguments: [false, true])
+  func `REKEY-8: a retired key cannot undo a hand-over that had no certificate`(isLiarFirst: Bool) throws {
+    var trust = SyncTrust(try pin(at: 0))
+    if isLiarFirst { _ = trust.follow(try page((0, 500)), from: 0) }
+    trust.follow([try endorsed(0, 1)], now: 0, scheme: .ed25519)
+    if !isLiarFirst { _ = trust.follow(try page((0, 500)), from: 0) }
+    #expect(trust.isForked && trust.key == nil)
   }
 
   @Test func `REKEY-3 REKEY-8: certified successions are followed after the replacement of a lost key`() throws {

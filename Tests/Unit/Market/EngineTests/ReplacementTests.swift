@@ -119,7 +119,8 @@ import Wire
     chamber.agree(.add(newcomer), 1)
     chamber.agree(.newGroupKey, 2)
     #expect(!chamber.house.isNextChangeForNewGroupKey)
-    chamber.enact()
+    chamber.block([.scheduleNext])
+    chamber.block([.adopt])
     let members = chamber.house.validators
     #expect(chamber.house.isNextChangeForNewGroupKey && chamber.house.validatorsAfterNextChange == members)
     chamber.block([.scheduleNext])
