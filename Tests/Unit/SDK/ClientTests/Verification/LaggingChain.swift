@@ -53,7 +53,7 @@ final class LaggingChain {
       parentView: height - 1, cutHash: .zero, executedHeight: named, executedRoot: roots[Int(named)],
       timestamp: genesis.market.time + Timestamp(height), validatorSetHash: committee.setHash,
       extensionSlot: Header.extensionSlot(under: committee.protocolRules), historyRoot: history.root, leader: 0)
-    let entries: [[UInt8]] = [[1, 0, UInt8(height)], [1, 1, UInt8(height)]]
+    let entries: [[UInt8]] = [0, 1].map { [1, $0, UInt8(height % 256), UInt8(height / 256)] }
     let batch = LaneBatch(lane: 0, sequence: height, previousHash: .zero, transactions: entries)
     var block = OrderedBlock(header: header, cut: LaneCut(), parentView: height - 1, parentCut: LaneCut())
     let checked = TransactionCheck.run(all: entries, chain: chain, scheme: .ed25519, rules: committee.protocolRules)
