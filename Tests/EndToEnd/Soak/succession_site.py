@@ -31,8 +31,8 @@ class Site:
             program.run("devnet", "up", "--detach", "--dir", peer, "--like", folder, "--validators", 1)
         finally:
             program.attempt("devnet", "down", "--dir", peer)
-        self.anchor = Network("anchor", folder, program, "--synthetic-seed", seed)
-        self.observer = self.anchor.first = self.anchor.validators[-1]
+        self.anchor = Network("anchor", folder, program)
+        self.observer = self.anchor.first = Validator(folder / "observer0", program)
         self.cluster.nodes.append(self.observer)
         self.shard = Network("shard", folder / "shard0", program)
         self.peer = Network("peer", peer, program, "--synthetic-seed", seed)

@@ -55,7 +55,7 @@ package struct DevnetAnchor: Sendable {
   /// The custodian credits each key once: the key is the deposit's reference. A network with a vault takes only real deposits, so
   /// there a market maker gives the money.
   private func fund(_ key: PublicKey, with amount: Amount) async throws {
-    if try GenesisFile.load(network.layout.genesis).custody?.sources?.isEmpty == false {
+    if try GenesisFile.load(network.layout.genesis).custody?.sources.isEmpty == false {
       let maker = try Devnet.openKey(at: network.layout.keys.path(of: Self.donorKey))
       return try await send(.transfer(to: AccountID(key), amount: amount), key: maker, ignoring: [])
     }
