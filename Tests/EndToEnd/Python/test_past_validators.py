@@ -35,7 +35,7 @@ class PastValidatorTests(unittest.TestCase):
         for spare in cls.homes[4:]:
             configuration = spare / "novation.toml"
             configuration.write_text(configuration.read_text().replace('role = "observer"', 'role = "validator"'))
-            cls.net.command("devnet", "restart", spare.name, "--dir", spare.parent)
+            cls.net.command("devnet", "restart", "--node", spare.name, "--dir", spare.parent)
         cls.socket = cls.net.nodes[4]["socket"]
         cls.proxy = FaultyProxy(cls.socket)
         cls.addClassCleanup(cls.proxy.stop)
