@@ -75,13 +75,23 @@ class SoakVault:
         arguments = ["vault", "attest", *self._options, *own]
         return Service(f"vault-attester-{validator.name}", validator.program, arguments, self._folder)
 
+    def fund(self, account: str, amount: int) -> None:
+        """Deposits, and waits for the credit."""
+
+        def cash() -> Decimal:
+            status, body = self._anchor.first.request(f"/v1/accounts/{account}")
+            require(status in (200, 404), f"the observer answers with {status} for account {account}: {body!r}")
+            return Decimal(json.loads(body)["balances"]["USD"] if status == 200 else 0)
+
+        credited = cash() + amount
+        self._vault.deposit(account, amount)
+        self._chain.finalize()
+        eventually("a deposit's credit", lambda: cash() == credited, pause=1)
+
     def step(self) -> float:
         """Deposits, withdraws the same amount, and waits until it is paid and closed."""
         anchor, paid = self._anchor, self._chain.token_balance(self._wallet)
-        credited = anchor.cash(USER) + AMOUNT
-        self._vault.deposit(self._account, AMOUNT)
-        self._chain.finalize()
-        eventually("a deposit's credit", lambda: anchor.cash(USER) == credited, pause=2)
+        self.fund(self._account, AMOUNT)
         began = time.monotonic()
         anchor.ask("withdraw", "--amount", AMOUNT, "--destination", self._wallet, "--key", USER, "--timeout", "90s")
         eventually("a payment", lambda: self._chain.token_balance(self._wallet) > paid, pause=2)

@@ -35,7 +35,7 @@ class ShardUser:
 
     def __init__(self, site: Site) -> None:
         self._anchor, self._shard = site.anchor, site.shard
-        self._key = site.new_user(self.KEY, site.anchor)
+        self._key = site.new_user(self.KEY)
         self._opening = self._anchor.cash(self.KEY)
         self._received = 0
 
@@ -63,7 +63,10 @@ class SuccessionSoak:
         self._first_key = site.observer.status()["groupKey"]
         self._bonds = site.anchor.ask("shard", "status", *SHARD)["bonds"]
         self._replacements: list[Verdict] = []
-        site.new_user("returner", site.anchor, site.peer)
+        site.new_user("returner")
+        site.peer.ask(
+            "attest", "deposit", "--number", 1, "--account", "returner", "--amount", 10_000, "--key", "custodian"
+        )
         self._senders = [
             Sender(site.anchor, site.peer, site.link),
             Sender(site.peer, site.anchor, site.link, "returner"),
@@ -107,7 +110,10 @@ class SuccessionSoak:
             what = f"replacement {number + 1}/{count}"
             try:
                 self._replace(what, due=began + (number + 0.5) * interval, is_dead=number % 2 == 1)
-                self._renew_key(site.shard if number % 2 else site.peer)
+                if number % 2:
+                    self._renew_key(site.shard, site.shard_validator.identity_key)
+                else:
+                    self._renew_key(site.peer, site.peer.first.home / "identity.key")
             except Failure as failure:
                 raise Failure(f"{what}: {failure}") from None
         self._sleep_until(began + seconds)
@@ -131,9 +137,9 @@ class SuccessionSoak:
         say(f"{name}: {newcomer.name} has the seat of {oldest.name} after {seconds:.1f} s")
 
     @staticmethod
-    def _renew_key(network: Network) -> None:
+    def _renew_key(network: Network, key: Path) -> None:
         node, former = network.first, network.identity()
-        network.ask("validator", "propose", "group-key", "--key", node.home / "identity.key")
+        network.ask("validator", "propose", "group-key", "--key", key)
         wait(f"{node.name} to have a new key", lambda: network.identity() != former, pause=0.5)
 
     def _orders(self) -> list[dict[str, object]]:

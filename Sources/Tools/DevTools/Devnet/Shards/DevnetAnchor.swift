@@ -14,7 +14,6 @@ package struct DevnetAnchor: Sendable {
   package static let timeout: Duration = .seconds(30)
   /// Stakes for a hundred challenges.
   private static let watcherCash: Amount = 100 * ShardTerms.amountMin
-  private static let donorKey: String = "maker1"
 
   let network: Devnet
   let api: NodeAPI
@@ -52,13 +51,8 @@ package struct DevnetAnchor: Sendable {
     try await send(.port(action.request), key: key, ignoring: ignoring)
   }
 
-  /// The custodian credits each key once: the key is the deposit's reference. A network with a vault takes only real deposits, so
-  /// there a market maker gives the money.
+  /// The custodian credits each key once: the key is the deposit's reference.
   private func fund(_ key: PublicKey, with amount: Amount) async throws {
-    if try GenesisFile.load(network.layout.genesis).custody?.sources.isEmpty == false {
-      let maker = try Devnet.openKey(at: network.layout.keys.path(of: Self.donorKey))
-      return try await send(.transfer(to: AccountID(key), amount: amount), key: maker, ignoring: [])
-    }
     try await send(
       .deposit(Deposit(account: AccountID(key), amount: amount, reference: Digest(words: key.words))),
       key: Devnet.openKey(at: network.layout.keys.path(of: DevnetLayout.custodian)), ignoring: [.duplicateReference])
