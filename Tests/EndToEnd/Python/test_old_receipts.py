@@ -49,7 +49,7 @@ class OldReceiptTests(unittest.TestCase):
 
     @classmethod
     def restart(cls, home: Path) -> None:
-        cls.net.command("devnet", "restart", home.name, "--dir", home.parent)
+        cls.net.command("devnet", "restart", "--node", home.name, "--dir", home.parent)
 
     @classmethod
     def ask(cls, *words: str | Path) -> Any:
