@@ -27,14 +27,18 @@ class PastValidatorTests(unittest.TestCase):
 
     def test_with_every_watcher_off_the_shares_of_all_four_founders_get_nothing_past_the_vault(self) -> None:
         net, house, vault, thief, wallet = self.net, self.net.house, self.net.vault, new_wallet(), new_wallet()
-        founders = list(house.validators)
-        net.start_payer()
+        # The payer runs beside the first validator, so that one leaves last.
+        founders = house.validators[::-1]
+        payer = net.start_payer()
         # Each committee's disks are copied while it sits, so no erasure helps.
         copies = []
         for founder in founders:
             copies.append(stolen_key(house))
             self.assertEqual(copies[-1].identity, house.identity())
             net.replace(founder)
+            if founder is founders[-1]:
+                payer.terminate()
+                net.start_payer()
             eventually("the payer to send the succession", lambda: self.vault_identity() == house.identity())
         self.assertTrue(set(founders).isdisjoint(house.validators))
         self.assertEqual(len({copy.group_key for copy in copies}), 4)
