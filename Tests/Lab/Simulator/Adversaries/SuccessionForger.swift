@@ -23,7 +23,8 @@ final class SuccessionForger: Adversary {
     let isAttacking = view.succession != nil || view.keys?.ceremony.isForNextCommittee == true
     var said = message
     switch message {
-    case .share where isAttacking: return
+    // Its replica has its own share as well as the others', so it can complete certificates that nobody else can.
+    case .share where isAttacking, .certificate where isAttacking: return
     case .consensus(.vote(var vote)) where isAttacking:
       vote.frostShare = []
       said = .consensus(.vote(vote))
