@@ -127,7 +127,7 @@ class Site:
         self._start_shard_attester(validator)
 
     def _start_vault_attester(self, validator: Validator) -> None:
-        key = self._program.ask("key", "new", f"{validator.name}-attestation", "--unencrypted")
+        key = self._program.ask("key", "new", f"anchor-{validator.name}-attestation", "--unencrypted")
         self.cluster.vote(validator, "attestation-key", "set", key["publicKey"])
         self._start_attester(validator, self.vault.attester(validator, Path(key["path"])))
 
