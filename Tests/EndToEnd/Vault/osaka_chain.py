@@ -5,7 +5,7 @@ from ethereum.forks.osaka import blocks, fork, state, transactions, trie, vm
 from ethereum.forks.osaka.fork_types import Address
 from ethereum_types.bytes import Bytes32
 from ethereum_types.numeric import U64, U256, Uint
-from local_ethereum.blocks import BLOCK_GAS_LIMIT
+from local_ethereum.prices import BLOCK_GAS_LIMIT
 
 
 class OsakaChain:

@@ -13,6 +13,7 @@ from local_chain import ETHER, LocalChain
 from local_ethereum.prices import SCHEDULED, TODAY
 from osaka_chain import OsakaChain
 from web3.contract.contract import Contract, ContractFunction
+from web3.types import Wei
 
 PAYOUT_GAS_MAX: dict[str, int] = {"Prague": 750_000, "Osaka": 750_000, "scheduled": 1_500_000}
 # A freeze can become dearer after it was estimated. Watchers allow for this much.
@@ -92,7 +93,7 @@ class GasTests(unittest.TestCase):
     def test_the_scheduled_prices_are_those_of_the_proposals(self) -> None:
         chain = self.enterContext(LocalChain(block_seconds=None, prices=SCHEDULED))
         # EIP-2780: a transfer costs 21,000, and 183,600 more if it opens an account.
-        transfers = [chain.transact(chain.issuer, {"to": "0x" + "12" * 20, "value": 1}) for _ in range(2)]
+        transfers = [chain.transact(chain.issuer, {"to": "0x" + "12" * 20, "value": Wei(1)}) for _ in range(2)]
         self.assertEqual([receipt["gasUsed"] for receipt in transfers], [204_600, 21_000])
         # EIP-8037: a new slot costs 97,920 more than a changed one.
         chain.mint(chain.issuer.address, USD)

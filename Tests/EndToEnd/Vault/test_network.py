@@ -334,7 +334,7 @@ class GuardTests(unittest.TestCase):
 
         assert_refused(20, wallet, "set NOVATION_VAULT and NOVATION_ETHEREUM")
         net.novation.environment |= {"NOVATION_VAULT": net.vault.address, "NOVATION_ETHEREUM": net.chain.url}
-        assert_refused(1_001, wallet, "daily limit of 1,000")
+        assert_refused(1_001, wallet, "daily limit of 1000 USD")
         for destination in (net.vault.address, net.chain.token.address):
             assert_refused(20, destination, "must not be the vault")
         assert_refused(20, blacklisted, "token refuses")

@@ -10,15 +10,16 @@ VAULT_GAS=scheduled makes that list the default.
 
 import os
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, cast
 
-from eth.abc import ComputationAPI, MessageAPI, SignedTransactionAPI, StateAPI
+from eth.abc import ComputationAPI, MessageAPI, OpcodeAPI, SignedTransactionAPI
 from eth.exceptions import OutOfGas
 from eth.precompiles.modexp import extract_lengths, modexp
 from eth.vm import opcode_values
 from eth.vm.forks.prague import PragueVM
 from eth.vm.forks.prague.computation import PragueComputation
 from eth.vm.forks.prague.state import PragueState, PragueTransactionExecutor
+from eth_typing import Address
 
 BLOCK_GAS_LIMIT: int = 60_000_000
 
@@ -78,7 +79,7 @@ def _with_cold_account(code: int, depth: int) -> Any:
         words = computation.stack_pop_ints(depth)
         for word in reversed(words):
             computation.stack_push_int(word)
-        if not computation.state.is_address_warm(words[-1].to_bytes(32)[-20:]):
+        if not computation.state.is_address_warm(Address(words[-1].to_bytes(32)[-20:])):
             computation.consume_gas(COLD_ACCOUNT - _PRAGUE_COLD_ACCOUNT, "cold account")
         PragueComputation.opcodes[code](computation=computation)
 
@@ -108,7 +109,7 @@ class _Computation(PragueComputation):
     opcodes = (
         PragueComputation.opcodes
         | {code: _with_cold_account(code, depth) for code, depth in _ADDRESS_DEPTHS.items()}
-        | {opcode_values.SSTORE: _sstore}
+        | {opcode_values.SSTORE: cast(OpcodeAPI, _sstore)}
     )
     _precompiles = PragueComputation.get_precompiles() | {_MODEXP: modexp(gas_calculator=_modexp_gas)}
 
@@ -152,7 +153,7 @@ class _State(PragueState):
 
 
 class _ScheduledVM(PragueVM):
-    _state_class: type[StateAPI] = _State
+    _state_class = _State
 
 
 @dataclass(frozen=True)
