@@ -50,7 +50,7 @@ public struct RelayRound: Sendable {
     guard let names = wanted else { return }
     wanted = nil
     guard records.entries.map(\.name) == names else { return outcome = .blocked(.badProof) }
-    guard replacement == nil else { return advanceReplacement { $0.receive(records.entries.map(\.value)) } }
+    guard needsProofs else { return receive(values: records.entries.map(\.value)) }
     sourceTime = records.time ?? sourceTime
     // The key can also change between the two reads.
     guard target.pin.certifies(records.certificate) else {
@@ -62,6 +62,12 @@ public struct RelayRound: Sendable {
     case .delivery: outcome = delivery(of: records)
     }
   }
+
+  /// False while `wanted` names successions. Those prove themselves, and a node would compute hundreds of paths for nothing.
+  public var needsProofs: Bool { replacement == nil }
+
+  /// Takes the answer for `wanted`, unless it `needsProofs`.
+  public mutating func receive(values: [[UInt8]?]) { advanceReplacement { $0.receive(values) } }
 
   /// LINK-12: the generation of the source's key whose `CommitteeProof` could change a `blocked` outcome.
   public var wantedProof: UInt32? { replacement?.wantedProof }

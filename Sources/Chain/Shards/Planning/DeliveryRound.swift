@@ -55,7 +55,7 @@ public struct DeliveryRound: Sendable {
     guard let names = wanted else { return }
     wanted = nil
     guard records.entries.map(\.name) == names else { return outcome = .blocked(.malformed) }
-    guard replacement == nil else { return advanceReplacement { $0.receive(records.entries.map(\.value)) } }
+    guard needsProofs else { return receive(values: records.entries.map(\.value)) }
     switch step {
     case .survey: survey(records)
     case .messages:
@@ -66,6 +66,12 @@ public struct DeliveryRound: Sendable {
       outcome = .submit(.records(CertifiedRecords(certificate: records.certificate, entries: present).requestPrefix))
     }
   }
+
+  /// False while `wanted` names successions. Those prove themselves, and a node would compute hundreds of paths for nothing.
+  public var needsProofs: Bool { replacement == nil }
+
+  /// Takes the answer for `wanted`, unless it `needsProofs`.
+  public mutating func receive(values: [[UInt8]?]) { advanceReplacement { $0.receive(values) } }
 
   /// LINK-12: the generation of the anchor's key whose `CommitteeProof` could change a `blocked` outcome.
   public var wantedProof: UInt32? { replacement?.wantedProof }

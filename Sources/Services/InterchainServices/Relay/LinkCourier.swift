@@ -123,6 +123,11 @@ struct LinkCourier: Courier {
   {
     var round: RelayRound = RelayRound(link: id, recordAtTarget: record, under: rules)
     while let names: [RecordName] = round.wanted {
+      guard round.needsProofs else {
+        round.receive(
+          values: try await source.api.records(names, atLeast: survey.height, timeout: RelayNode.timeout).values)
+        continue
+      }
       // An idle link costs no request of its own.
       let known: [CertifiedRecords.Entry] = names.prefix(2).compactMap { survey[$0] }
       if known.count == names.count {

@@ -81,6 +81,10 @@ struct ShardCourier: Courier {
     var round = DeliveryRound(shard: shard.chain, home: home, pin: pin, under: rules)
     var messagesSent: UInt64 = 0
     while let names: [RecordName] = round.wanted {
+      guard round.needsProofs else {
+        round.receive(values: try await anchor.api.records(names, timeout: RelayNode.timeout).values)
+        continue
+      }
       let records: CertifiedRecords = try await anchor.api.certifiedRecords(names, timeout: RelayNode.timeout)
       // Only the survey has the shard's record. A later block may hold messages that this round does not ask for.
       if let entry: CertifiedRecords.Entry = records[.shard(shard.chain)] {
