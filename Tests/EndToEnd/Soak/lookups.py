@@ -27,7 +27,7 @@ class ManualVerifier:
         self.key = bytes.fromhex(group_key)
 
     def __call__(self, document: Any) -> None:
-        successions = document["proof"]["certificate"].get("successions", [])
+        successions = document["proof"].get("successions", [])
         self.key = self._example["newest"](self.key, successions, self._chain)
         self._example["receipt"](document, chain=self._chain, key=self.key)
 
