@@ -130,6 +130,11 @@ import Wire
     return cluster
   }
 
+  @Test(arguments: [false, true])
+  func `REKEY-8: an old invitation leads to the new key's state, and never to the retired key's`(isPageLate: Bool) {
+    #expect(RetiredCheckpointScenario(isPageLate: isPageLate).run() == nil)
+  }
+
   /// Retired validators can sign with the group key, and can give their committee any later number.
   @Test func `CKPT-1: the group key does not vouch for a committee of strangers`() throws {
     let cluster: Cluster = SuccessionTests.network()

@@ -11,8 +11,6 @@ import Testing
 import Threshold
 import Wire
 
-@testable import ReplicaFixtures
-
 @Suite struct SuccessionSyncTests {
   private let chain: Digest = Digest(words: (1, 2, 3, 4))
 
@@ -74,11 +72,6 @@ import Wire
     }
     #expect(sizes == [SuccessionPage.countMax, 2] && SuccessionPage.key(of: .newest) == nil)
     #expect(try trust.key == key(count) && trust.retiredCommittee == Epoch(count - 1))
-  }
-
-  @Test(arguments: [false, true])
-  func `REKEY-8: an old invitation leads to the new key's state, and never to the retired key's`(isPageLate: Bool) {
-    #expect(RetiredCheckpointScenario(isPageLate: isPageLate).run() == nil)
   }
 
   @Test func `REKEY-8: a key that the trust point has retired moves nothing, and a false signature is noticed`() throws
