@@ -19,6 +19,8 @@ public struct SyncTrust {
   private var endorsed: KeyPin
   /// How many of the pin's retired keys the trust point had already. Whatever they sign means nothing.
   private let retiredBefore: Int
+  /// The place of the earliest key whose certified succession has been followed. Before it, the pin has moved by identity keys alone.
+  private var firstCertified: Int = .max
   private var reached: [ValidatorIndex: PublicKey] = [:]
   /// The last committee that has certified a successor of its key; nil until one has been followed.
   public private(set) var retiredCommittee: Epoch?
@@ -51,11 +53,11 @@ public struct SyncTrust {
   public mutating func follow(_ page: SuccessionPage, from peer: ValidatorIndex) -> Bool {
     for succession in page.successions where !isForked {
       guard let place = place(of: succession.oldKey) else { return true }
-      if retiredCommittee == nil || place == pin.retiredKeys.count {
-        // The first certified one retires the pinned committee, and with it whatever that has signed afterwards.
+      if place < firstCertified || place == pin.retiredKeys.count {
+        // The earliest certified one retires the pinned committee, and with it whatever that has signed afterwards.
         var moved = pin(rewoundTo: place)
         guard (try? moved.follow(succession)) != nil else { return false }
-        if retiredCommittee == nil { reached = [:] }
+        if place < firstCertified { (firstCertified, reached) = (place, [:]) }
         (pin, retiredCommittee) = (moved, succession.certificate.epoch)
         compareWithEndorsed()
       } else if succession.next.newKey != pin.successor(ofKeyAt: place) {

@@ -117,6 +117,16 @@ import Wire
     #expect(trust.isForked && trust.key == nil)
   }
 
+  @Test func `REKEY-8: a committee that has handed over gains nothing by certifying a successor of its own key`() throws
+  {
+    var trust = SyncTrust(try pin(at: 0))
+    trust.follow([try endorsed(0, 1), try endorsed(1, 500)], now: 0, scheme: .ed25519)
+    _ = trust.follow(try page((500, 501)), from: 0)
+    _ = trust.follow(try page((0, 1)), from: 1)
+    _ = trust.follow(try page((500, 501)), from: 0)
+    #expect(try trust.key == key(1))
+  }
+
   @Test func `REKEY-3 REKEY-8: certified successions are followed after the replacement of a lost key`() throws {
     var trust = SyncTrust(try pin(at: 0))
     _ = trust.follow(try page((1, 2)), from: 0)
