@@ -169,7 +169,8 @@ public struct BlockExecutor: Sendable {
     if let key = system.sealingKeys.active?.publicKey {
       input.sealing.key = key
       // A fresh group key ends the committee even if its members stay.
-      let isLast = input.membership.contains(.adopt) && system.groupKeySince == input.height
+      let hasFreshKey = committee.protocolRules.retiresGroupKeys && system.groupKeySince == input.height
+      let isLast = hasFreshKey && input.membership.contains(.adopt)
       input.sealing.mayClose = BarrierRule.mayClose(
         blocksToHandOver: isLast ? 0 : blocksToHandOver(after: input.height, from: committee), faults: committee.f)
     }
