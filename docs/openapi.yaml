@@ -1079,7 +1079,7 @@ paths:
         - name: from
           in: query
           required: false
-          description: "List only the successions since this group key. A key that the chain never had leaves none out."
+          description: "List only the successions since this group key. There are none for a key that the chain never had."
           schema:
             $ref: "#/components/schemas/Hash"
         - $ref: "#/components/parameters/Consistency"

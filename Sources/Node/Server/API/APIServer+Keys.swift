@@ -32,7 +32,7 @@ extension APIServer {
     let (after, from) = try Self.startOfSuccessions(in: request)
     let history = try await read(try ReadOptions(request)) { replica, point in
       let schedule = replica.keySchedule
-      let known = max(after, from.flatMap { schedule.generation(of: $0) } ?? 0)
+      let known = max(after, from.map { schedule.generation(of: $0) ?? schedule.successions.count } ?? 0)
       let certified = schedule.successions.dropFirst(known).map {
         replica.system.tables.certifiedSuccessions[GenerationKey($0.succession.generation)]
       }

@@ -90,7 +90,7 @@ public enum VaultKey: Equatable, Sendable {
     try await api.read(KeysDocument.self, at: RequestPath("keys").with("from", key.hex), timeout: timeout)
   }
 
-  /// A node lists all successions if it does not know the key, or is of release 0.6.0.
+  /// A node of release 0.6.0 lists all successions.
   private static func successions(in keys: KeysDocument, from key: PublicKey) -> ArraySlice<KeysDocument.Succession> {
     keys.successions.drop { $0.oldKey != key.hex }
   }

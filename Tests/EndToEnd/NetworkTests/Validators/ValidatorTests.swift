@@ -58,7 +58,7 @@ extension NetworkTests {
       let (keys, document) = (newKeys(""), devnet.api(0).get("/v1/keys").json)
       #expect(Set(keys + [firstKey]).count == 3 && keys.last == devnet.groupKey && document["state"].text == "active")
       #expect(document["successions"].list.allSatisfy { !$0["certified"].text.isEmpty })
-      #expect(newKeys("?from=" + firstKey) == keys && newKeys("?from=" + devnet.chain) == keys)
+      #expect(newKeys("?from=" + firstKey) == keys && newKeys("?from=" + devnet.chain) == [])
       #expect(newKeys("?after=1") == [devnet.groupKey] && newKeys("?from=\(keys.first ?? "")") == [devnet.groupKey])
       #expect(newKeys("?after=4294967295") == [] && newKeys("?from=" + devnet.groupKey) == [])
       for query in ["after=-1", "from=0"] { #expect(devnet.api(0).get("/v1/keys?" + query).status == 400) }
