@@ -78,6 +78,6 @@ class TierTests(unittest.TestCase):
 
     def test_the_manifest_declares_every_target(self) -> None:
         """The manifest ignores a name that it does not know, so an undeclared target would never run."""
-        declarations = re.findall(r'\btests\(((?:"\w+"(?:, )?)+)', Path("Package.swift").read_text())
+        declarations = re.findall(r'\btests\(\s*((?:"\w+"(?:, )?)+)', Path("Package.swift").read_text())
         declared = {f"{name}Tests" for names in declarations for name in re.findall(r"\w+", names)}
         self.assertEqual(declared, self.targets("test_targets Tests"))
