@@ -21,6 +21,13 @@ MARK_SPACING = 256
 class OldReceiptTests(unittest.TestCase):
     """Spares replace node0 and node1, and a vote makes another key. A trader pays throughout, and waits for proofs."""
 
+    net: Devnet
+    homes: list[Path]
+    socket: str
+    client: Client
+    receipts: list[Any]
+    key: str
+
     @classmethod
     def setUpClass(cls) -> None:
         require_optimised()

@@ -26,6 +26,22 @@ FOUNDERS = range(4)
 class PastValidatorTests(unittest.TestCase):
     """Each client has a home of its own, and was started with the first key before any founder left."""
 
+    net: Devnet
+    homes: list[Path]
+    socket: str
+    proxy: FaultyProxy
+    pins: tuple[str, ...]
+    payment: Transfer
+    first_payment: str
+    early: Document
+    honest: Document
+    trust_file: Path
+    forgers: PastValidators
+    key: str
+    clients: dict[str, Client]
+    traders: dict[str, Trader]
+    exchange: Novation
+
     @classmethod
     def setUpClass(cls) -> None:
         require_optimised()
@@ -61,8 +77,7 @@ class PastValidatorTests(unittest.TestCase):
 
     @classmethod
     def start_clients(cls) -> None:
-        cls.clients: dict[str, Client] = {}
-        cls.traders: dict[str, Trader] = {}
+        cls.clients, cls.traders = {}, {}
         for name, key in (("pinned", cls.net.group_key), ("reading", cls.net.group_key), ("unpinned", None)):
             with cls.home(name):
                 client = cls.enterClassContext(Client(cls.proxy.url, group_key=key, timeout=PATIENCE))

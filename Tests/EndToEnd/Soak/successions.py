@@ -11,6 +11,7 @@ import os
 import sys
 import time
 from pathlib import Path
+from typing import Any
 
 from background import Background
 from child import Child
@@ -75,8 +76,8 @@ class SuccessionSoak:
         self._receipts = scratch / "receipts.jsonl"
         self.client = self._start_client(scratch / "client")
         self._threads = Background()
-        for user in (*self._senders, self._shard_user, site.vault):
-            self._threads.repeat(user.step)
+        for step in (*(sender.step for sender in self._senders), self._shard_user.step, site.vault.step):
+            self._threads.repeat(step)
 
     def _start_client(self, home: Path) -> Child:
         """With a home of its own, so that it learns no succession from the commands of the other users."""
@@ -142,7 +143,7 @@ class SuccessionSoak:
         network.ask("validator", "propose", "group-key", "--key", key)
         wait(f"{node.name} to have a new key", lambda: network.identity() != former, pause=0.5)
 
-    def _orders(self) -> list[dict[str, object]]:
+    def _orders(self) -> list[dict[str, Any]]:
         lines = self._receipts.read_text().splitlines() if self._receipts.exists() else []
         return [json.loads(line) for line in lines]
 
@@ -181,7 +182,7 @@ class SuccessionSoak:
         chain, observer = self._site.cluster.chain, self._site.observer
         library, example = Verifier(chain.hex(), self._first_key), ManualVerifier(chain, self._first_key)
 
-        def verify(document: dict[str, object]) -> None:
+        def verify(document: dict[str, Any]) -> None:
             example(document)
             library.receipt(document, document["transaction"])
 

@@ -65,7 +65,11 @@ class WatcherTests(unittest.TestCase):
         self.local: Path = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.file: Path = self.folder / "vault-watch.env"
         self.host: Host = Host()
-        places = {"SETTINGS": self.folder, "PACKAGED_UNITS": ROOT / "systemd", "LOCAL_UNITS": self.local}
+        places: dict[str, Any] = {
+            "SETTINGS": self.folder,
+            "PACKAGED_UNITS": ROOT / "systemd",
+            "LOCAL_UNITS": self.local,
+        }
         self.enterContext(mock.patch.multiple(WATCHER, PROGRAM=Path(sys.executable), **places))
 
     def service(self, vault: str = ADDRESS, url: str = URL, is_dry_run: bool = False) -> Any:
