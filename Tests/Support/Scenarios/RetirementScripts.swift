@@ -30,8 +30,11 @@ struct RetirementScripts {
   /// The leaver is dead and a Byzantine member signs nothing, so only two of the three shares that a certificate needs are left.
   func handOverLostKey() throws {
     stage.losesGroupKey = true
+    // The change needs the leaver's approval, since the Byzantine member gives none.
+    let id = try stage.decide(stage.replacement(of: 3, by: 4))[0]
+    try stage.reach("the hand-over begins") { stage.front.process?.replica.keySchedule.handover != nil }
     simulation.crash(stage.hosts[3])
-    try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], [.inForce])
+    try stage.expect(id, [.inForce])
     try stage.require(stage.generation == 1, "REKEY-5: a lost key does not hold a hand-over up for ever")
   }
 
