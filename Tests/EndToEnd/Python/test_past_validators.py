@@ -105,7 +105,15 @@ class PastValidatorTests(unittest.TestCase):
     @classmethod
     def pay(cls, home: str, *options: str) -> Any:
         words = ("transfer", "--to", cls.net.key_file("maker1"), "--amount", "1", "--key", cls.net.key_file("bob"))
-        line = (os.environ["NOVATION_EXECUTABLE"], *words, "--node", cls.proxy.url, "--timeout", "3m", *options)
+        line = (
+            os.environ["NOVATION_EXECUTABLE"],
+            *map(str, words),
+            "--node",
+            cls.proxy.url,
+            "--timeout",
+            "3m",
+            *options,
+        )
         return json.loads(run(*line, "--json", env=cls.environment(home)))
 
     @classmethod
@@ -179,7 +187,7 @@ class PastValidatorTests(unittest.TestCase):
     def test_a_trust_file_follows_and_needs_no_other_memory(self) -> None:
         self.refuses_both_forgeries("trusting", "--trust", self.trust_file, "--socket", self.socket)
         self.assertEqual(json.loads(self.trust_file.read_text())["groupKey"], self.key)
-        options = ("--trust", self.trust_file, *self.pins, "--offline")
+        options = ("--trust", str(self.trust_file), *self.pins, "--offline")
         self.verify(self.forged(self.forgers.under_retired_key), "new", *options, refusal="fetch the proof again")
         self.verify(self.forged(self.forgers.under_false_successor), "new", *options, refusal="not under the trusted")
         self.verify(self.honest, "new", *options)
