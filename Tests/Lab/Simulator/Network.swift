@@ -119,7 +119,8 @@ extension Simulation {
   private func view(of host: SimulatedHost) -> AdversaryView {
     let victim = hosts.first { $0.isHonest && $0.isUp }
     // To look at the ceremonies copies the replica.
-    let attacksCeremonies = host.adversary is any LaneForging || host.adversary is HandoverSaboteur
+    let attacksCeremonies =
+      host.adversary is any LaneForging || host.adversary is HandoverSaboteur || host.adversary is SuccessionForger
     let system: SystemState? = attacksCeremonies ? host.process?.replica.system : nil
     return AdversaryView(
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,

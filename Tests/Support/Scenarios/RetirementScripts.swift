@@ -31,9 +31,11 @@ struct RetirementScripts {
   func handOverLostKey() throws {
     stage.losesGroupKey = true
     // The change needs the leaver's approval, since the Byzantine member gives none.
+    let proof = HeldProof(of: stage.hosts[4], in: simulation)
     let id = try stage.decide(stage.replacement(of: 3, by: 4))[0]
-    try stage.reach("the hand-over begins") { stage.front.process?.replica.keySchedule.handover != nil }
+    try stage.reach("only the newcomer's proof is missing") { proof.isAwaited(at: stage.hosts[0]) }
     simulation.crash(stage.hosts[3])
+    proof.release()
     try stage.expect(id, [.inForce])
     try stage.require(stage.generation == 1, "REKEY-5: a lost key does not hold a hand-over up for ever")
   }
