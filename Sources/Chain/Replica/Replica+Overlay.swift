@@ -2,6 +2,7 @@
 // are peers whose numbers lie above the validators'. They are served as validators serve observers, by
 // `ObserverService` and `Replica+Observers`.
 
+import Consensus
 import Clearing
 import Execution
 import Gossip
@@ -40,6 +41,8 @@ extension Replica {
       .send(
         to: validator, .overlay(.neighbor(port: settings.overlay.port, isUrgent: observerService.overlay.links.isEmpty))
       ))
+    // RECONF-3: a sole validator may have missed the blocks that gave it the seat, and no other validator has them.
+    if committee.n == 1, committee.epoch > 0 { effects.append(.send(to: validator, .tip(committed))) }
   }
 
   mutating func hear(

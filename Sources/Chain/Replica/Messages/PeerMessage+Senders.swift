@@ -25,9 +25,9 @@ extension PeerMessage {
     switch self {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:
       true
-    case .allowance, .successorRepair: true
+    case .allowance, .successorRepair, .getBlocks: true
     case .repair, .links, .wantCertificates: false
-    case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
+    case .consensus, .lane, .readProbe, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false
     }
   }
