@@ -336,7 +336,10 @@ testFolder("Checked/Simulation") {
 }
 testFolder("Checked/Mutants") {
   tests(
-    "Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "ReplicaFixtures", "Scenarios"])
+    "Mutant",
+    uses: [
+      "BlockSimulator", "LargeHouses", "LinksFixtures", "ProfitSearch", "RandomMarkets", "ReplicaFixtures", "Scenarios",
+    ])
   tests("Digest", uses: ["RandomMarkets", "RecordedRuns"])
 }
 

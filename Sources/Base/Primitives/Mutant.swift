@@ -149,7 +149,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case upgradeIgnoresTime, upgradeIgnoresReadiness, openVoteNeverLapses, withdrawnApprovalCounts
   case keyGenerationCountsBlocksOnly
   // A peer's retired keys and validators.
-  case peerSuccessionUncertified, retiredPeerKeyTrusted, retiredPeerCommitteeKept
+  case peerSuccessionUncertified, retiredPeerKeyTrusted, retiredPeerCommitteeKept, unprovenLinkTakesNewKey
   // Beyond the bounds of the checkers' excuses.
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
   case doubtEntersSettlement, futureCandidateAccepted, callBackdated

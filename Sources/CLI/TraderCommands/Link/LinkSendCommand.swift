@@ -103,10 +103,10 @@ extension LinkCommand {
       } catch {
         throw CommandFailure(.failed, "\(error)", hint: "nothing was sent")
       }
-      guard newest != peer.groupKey else { return newest }
       let deadline = ContinuousClock.now + min(Self.successionPatience, signer.timeout)
       var link = record
-      while !link.pin.hasHad(newest), newest != link.peer.groupKey, .now < deadline {
+      func isBehind() -> Bool { newest != peer.groupKey && newest != link.peer.groupKey && !link.pin.hasHad(newest) }
+      while isBehind() || (link.pin.hasHad(newest) && !link.isProven(to: newest)), .now < deadline {
         try await Task.sleep(for: .milliseconds(250))
         link = try await signer.api.link(id, timeout: signer.timeout).record
       }
@@ -159,6 +159,8 @@ extension LinkCommand {
           replaced that key, a relayer must first prove it
           """
           : "this link leads to chain \(link.peer.chain.hex); see `novation link list`"
+      case .linkNotReady where link.pin.awaitsCommittee:
+        return "no relayer has proven that the peer has this link under its new key; run `novation link relay`"
       case .linkNotReady where link.state == .open:
         return "earlier packets have had no answer for two minutes; run `novation link relay`, which says why"
       case .overAllowance:

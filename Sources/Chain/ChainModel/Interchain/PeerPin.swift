@@ -36,6 +36,9 @@ public struct PeerPin: TableRecord, Hashable {
   public var height: Height { pin.height }
   public var time: Timestamp { pin.time }
 
+  /// Whether a succession has dropped the committee, and the new key has not named the next one yet (LINK-14).
+  public var awaitsCommittee: Bool { committee.isEmpty && !retiredKeys.isEmpty }
+
   /// Whether a block of the peer has been proven within the last day. A succession drops the committee but keeps that time, so
   /// senders need not wait for the next refresh.
   public func isFresh(at now: Timestamp) -> Bool {

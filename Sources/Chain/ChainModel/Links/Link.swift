@@ -101,6 +101,10 @@ public struct Link: TableRecord {
     return key == peer.groupKey || pin.hasHad(key)
   }
 
+  /// LINK-16: whether a sender who trusts `key` can be sure that the peer has this link. The key of the opening has shown that itself.
+  /// A later key has shown it once the pin has a committee again.
+  public func isProven(to key: PublicKey) -> Bool { key == peer.groupKey || !pin.awaitsCommittee }
+
   /// The allowances at a block time, with a raise that is due by then.
   public func allowances(at now: Timestamp) -> LinkAllowances {
     var allowances: LinkAllowances = limits

@@ -150,8 +150,11 @@ public struct LinkRegistry: StateTables, LinkReader {
     var link: Link = try current(id, house: house)
     let delivery: Delivery = try Delivery(proven, for: link, id: id)
     let connects: Bool = delivery.provesLink && link.state == .opening
+    // LINK-16: anybody can open a link under a key of their own, and let it name the peer's true key as its successor. The peer
+    // would never answer over that link, so the first refresh under a new key must show that the peer has it.
+    let mayRefresh = delivery.provesLink || !link.pin.awaitsCommittee || Mutant.has(.unprovenLinkTakesNewKey)
     // The refreshed pin has the same key, and is stored only if the records verify.
-    let refreshes: Bool = link.pin.refresh(from: proven, now: house.time)
+    let refreshes: Bool = mayRefresh && link.pin.refresh(from: proven, now: house.time)
     guard connects || refreshes || !delivery.packets.isEmpty || !delivery.answers.isEmpty else {
       throw Rejection(.alreadyRelayed)
     }

@@ -94,7 +94,7 @@ struct Outbox: StateTables {
     guard transfer.peerChain == link.pin.chain, link.isPeer(namedBy: transfer.peerKey, under: rules) else {
       throw Rejection(.wrongPeer)
     }
-    guard link.state == .open else { throw Rejection(.linkNotReady) }
+    guard link.state == .open, link.isProven(to: transfer.peerKey) else { throw Rejection(.linkNotReady) }
     guard link.pin.isFresh(at: now) else { throw Rejection(.stalePin) }
     guard link.unsettled < LinkLimits.window else { throw Rejection(.linkFull) }
     let isCash: Bool = transfer.positions.isEmpty

@@ -85,7 +85,7 @@ public struct RelayRound: Sendable {
 
   private mutating func plan(from records: CertifiedRecords) {
     guard let source = records[.link(id)]?.decode(Link.self) else { return outcome = .blocked(.unknownLink) }
-    var names: [RecordName] = target.state == .opening ? [.link(id)] : []
+    var names: [RecordName] = target.state == .opening || target.pin.awaitsCommittee ? [.link(id)] : []
     if let time = records.time, target.pin.needsRefresh(for: records.certificate, time: time) {
       names += PeerPin.refreshNames(epoch: records.certificate.epoch)
     }

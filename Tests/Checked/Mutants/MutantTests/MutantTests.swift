@@ -12,6 +12,7 @@ import Simulator
 import Synchronization
 import Testing
 
+@testable import LinksFixtures
 @testable import ReplicaFixtures
 
 #if canImport(Glibc)
@@ -342,6 +343,8 @@ extension Mutant {
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)
+    case .unprovenLinkTakesNewKey:
+      .script { LinkedPair().sendOverStrayLink() == nil ? "LINK-16: a link that the peer lacks took a packet" : nil }
     case .historyRootUnchecked: .script(rewrittenPast)
     case .clockJumpFollowed: .script(sharedClockJump)
     default:

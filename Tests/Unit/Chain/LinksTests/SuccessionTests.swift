@@ -42,7 +42,9 @@ import Wire
     for _ in 0...PeerPin.retiredKeysMax {
       #expect(pair.a.run(.follow(pair.id, pair.b.handOver()), by: pair.relayer) == nil)
     }
-    // No relayer has proven the new committee yet.
+    #expect(pair.send(1) { $0.peerKey = opening } == nil)
+    #expect(pair.send(1) == .linkNotReady)
+    pair.relayAll()
     for key in [opening, pair.b.groupSigners[5].publicKey, pair.b.groupKey] {
       #expect(pair.send(1) { $0.peerKey = key } == nil)
     }
@@ -88,6 +90,7 @@ import Wire
     #expect(pair.a.run(.rekey(pair.id, signatures), by: pair.dealer) == nil)
     let forged = try #require(pair.b.forgeSuccession(after: 1, to: thief.publicKey))
     #expect(pair.a.run(.rekey(pair.id, forged), by: pair.dealer) == .badSuccession)
+    pair.relayAll()
     #expect(pair.send(dollars(200_000)) == nil)
   }
 
@@ -108,6 +111,11 @@ import Wire
     pair.skip(Duration64.day)
     pair.relayAll()
     #expect(pair.send(1) == nil)
+  }
+
+  @Test func `LINK-16: a link that the peer never had takes nothing from a sender who names the peer's true key`() {
+    let pair = LinkedPair()
+    #expect(pair.sendOverStrayLink() == .linkNotReady && pair.a.cash(.escrow) == 0)
   }
 
   @Test func `LINK-11: a link of version 6 follows hand-overs by their signatures, and by nothing else`() throws {
