@@ -49,7 +49,12 @@ extension NetworkTests {
       for node in ["node1", "node2"] {
         try network.submit(.approveChange(ChangeID(change["id"].integer)), keyFile: node + "/keys/identity.key")
       }
-      while try network.transfer() < activation {}
+      while try network.transfer() <= activation + 1 {}
+      // Version 7 replaces a key that past validators hold. A node that lags behind that would offer a retired key's certificate.
+      let isSettled = Moment.wait {
+        !network.api("node0").get("/v1/validators").json["changes"].list.contains { $0["kind"].text == "groupKey" }
+      }
+      try #require(isSettled, network.logs)
       try network.expectNewCertificates()
       for node in network.frozen.nodes { #expect(network.api(node).status["protocolVersion"].integer == version) }
     }
