@@ -70,6 +70,8 @@ class PastValidatorTests(unittest.TestCase):
                 net.chain.mine()
                 self.assertEqual((self.vault_identity(), len(vault.logs("Requested"))), (false.identity, 1))
             eventually("the watcher to freeze the vault", vault.is_frozen)
+        # Until it has seen its freeze, it would repeat it after a thaw.
+        eventually("the watcher to see its freeze", lambda: "the vault is frozen in block" in watcher.log.read_text())
         self.assertEqual(self.vault_identity(), retired.identity)
         self.assertEqual([frozen["by"] for frozen in vault.logs("Frozen")], [net.watcher_key.address])
 
