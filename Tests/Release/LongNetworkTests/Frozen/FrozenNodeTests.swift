@@ -49,6 +49,7 @@ extension NetworkTests {
       for node in ["node1", "node2"] {
         try network.submit(.approveChange(ChangeID(change["id"].integer)), keyFile: node + "/keys/identity.key")
       }
+      // The new committee's first block queues any change of the group key.
       while try network.transfer() <= activation + 1 {}
       // Version 7 replaces a key that past validators hold. A node that lags behind that would offer a retired key's certificate.
       let isSettled = Moment.wait {
