@@ -339,6 +339,7 @@ testFolder("Checked/Mutants") {
     "Mutant",
     uses: [
       "BlockSimulator", "LargeHouses", "LinksFixtures", "ProfitSearch", "RandomMarkets", "ReplicaFixtures", "Scenarios",
+      "SegmentsFixtures",
     ])
   tests("Digest", uses: ["RandomMarkets", "RecordedRuns"])
 }

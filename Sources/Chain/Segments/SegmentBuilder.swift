@@ -31,6 +31,8 @@ public struct SegmentBuilder: Sendable {
   /// The newest checkpoint, and the records that it names.
   public private(set) var checkpoint: ShardCheckpoint
   public private(set) var records: ShardRecords
+  /// Of the newest segment that this builder has ended.
+  private(set) var claims: [AnchorClaim] = []
 
   private let period: Timestamp
   private var shard: ShardExecutor
@@ -94,6 +96,7 @@ public struct SegmentBuilder: Sendable {
         committee: shard.committee.keys, segment: .zero, load: UInt32(clamping: 1_000_000 * work / SegmentLimits.work)),
       segment: Segment(changes: net, parent: parent, blocks: blocks))
     (checkpoint, records, parent) = (sealed.checkpoint, ShardRecords(list: list, tree: shard.executor.tree), shard.tip)
+    claims = shard.takeClaims()
     (blocks, changes, blockBytes, work) = ([], ChangeSet(), 0, 0)
     return sealed
   }

@@ -31,6 +31,9 @@ public struct SegmentReplay: Sendable {
     self.scheme = scheme
   }
 
+  /// SHARD-13: what the segment that was just found valid has believed of the anchor, in the order of execution.
+  public var claims: [AnchorClaim] { builder?.claims ?? [] }
+
   /// Moves on to `claimed` if it is valid, and otherwise stays where it was. `progress` counts blocks.
   public mutating func judge(
     _ segment: [UInt8], against claimed: ShardCheckpoint, progress: (_ done: Int, _ total: Int) -> Void = { _, _ in }

@@ -24,6 +24,7 @@ public struct ShardExecutor: Sendable {
   private(set) var tipHash: Digest
   private var tipCut: LaneCut
   private let scheme: SignatureScheme
+  private var deliveries: DeliveryLog
 
   /// Loads the checkpoint's whole state. `tip` is its last block, without batches.
   public init(
@@ -48,6 +49,7 @@ public struct ShardExecutor: Sendable {
     system.rebuild()
     guard (1...ConsensusLimits.validators).contains(clearing.validators.count) else { throw .unusableState }
     committee = Committee(of: clearing)
+    deliveries = DeliveryLog(held: system.tables.barrier.heldTransactions)
     box = [BlockExecutor(clearing: clearing, system: system, tree: records.tree)]
     (self.tip, tipHash, self.scheme) = (tip, checkpoint.header, scheme)
     // RECONF-2: a new committee starts with empty lanes.
@@ -69,16 +71,24 @@ public struct ShardExecutor: Sendable {
     for batch in block.batches {
       let inputs: [TransactionInput] = verify(batch)
       for (bytes, input) in zip(batch.transactions, inputs) { work += SegmentWork.of(bytes, checked: input) }
+      deliveries.note(inputs)
       ordered.append(HeldBatch(batch, chain: laneChain), checked: inputs, validators: committee.n)
     }
     let actions: UInt64 = executor.clearing.market.log.table[SingletonKey()]?.actions ?? 0
     let executed: ExecutedBlock = executor.apply(ordered, orderedBy: committee)
     executor.release()
+    deliveries.note(executed.result.outcomes)
     tip = SegmentBlock(header: block.header, cut: block.cut, batches: [])
     tipHash = block.header.hash(chain: committee.chain)
     tipCut = executed.endsCommittee ? LaneCut() : cut
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
     return (executed, work + SegmentWork.of(executed.result, actionsBefore: actions, leaving: executor.clearing))
+  }
+
+  /// SHARD-13: what the deliveries since the last call have said of the anchor.
+  mutating func takeClaims() -> [AnchorClaim] {
+    defer { deliveries = DeliveryLog(held: executor.system.tables.barrier.heldTransactions) }
+    return deliveries.claims
   }
 
   private func check(_ header: Header) throws(SegmentFault) {

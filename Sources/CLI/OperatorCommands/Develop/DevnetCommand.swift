@@ -101,6 +101,9 @@ struct DevnetCommand: AsyncParsableCommand {
       if vault, accounts ?? 0 > 0 {
         throw ValidationError("--accounts needs a custodian to fund them, so it cannot be combined with --vault.")
       }
+      if vault, sharding.shards != nil {
+        throw ValidationError("--shards needs a custodian to fund their bonds, so it cannot be combined with --vault.")
+      }
       if like != nil, clockStart != nil || clockRate != nil || seed != nil || noInstruments || accounts != nil {
         throw ValidationError(
           "--like cannot be combined with --clock-start, --clock-rate, --seed, --no-instruments or --accounts.")

@@ -15,11 +15,13 @@ struct TopCommand: AsyncParsableCommand {
   @Flag(help: "Print one screen and exit; implied when the output is not a terminal.") var once = false
   @OptionGroup var json: JSONFlag
 
+  private var isLive: Bool { !once && !json.json && Terminal.output.isInteractive }
+
   func run() async throws {
     let api = socket.api
     var view = TopView()
     view.add(try await look(api))
-    guard !once, !json.json, Terminal.output.isInteractive else {
+    guard isLive else {
       // Rates need two looks.
       try await Task.sleep(for: interval.duration)
       view.add(try await look(api))
@@ -42,7 +44,7 @@ struct TopCommand: AsyncParsableCommand {
 
   private func look(_ api: NodeAPI) async throws -> TopView.Look {
     func read<Document: Decodable>(_ path: RequestPath) async throws -> NodeAnswer<Document> {
-      try await api.answer(Document.self, at: path.with("consistency", "local"), timeout: .seconds(3))
+      try await api.answer(Document.self, at: path.with("consistency", "local"), timeout: .ofLook(isLive: isLive))
     }
     func liquidations() async throws -> NodeAnswer<LiquidationsDocument> {
       let path = RequestPath("liquidations")

@@ -7,6 +7,12 @@ import CommandKit
 import Platform
 import Primitives
 
+extension Duration {
+  /// How long one read may take. A live screen soon says that the node is away, and tries again. Anything else would end
+  /// with an error, so it waits as long as a query.
+  static func ofLook(isLive: Bool) -> Duration { .seconds(isLive ? 5 : 30) }
+}
+
 struct WatchOptions: ParsableArguments {
   @OptionGroup var socket: SocketOption
   @OptionGroup var refresh: RefreshOptions
@@ -35,7 +41,7 @@ struct WatchOptions: ParsableArguments {
 
   /// State of this node, which is what market data is.
   func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws -> NodeAnswer<Document> {
-    try await socket.api.answer(type, at: path.with("consistency", "local"), timeout: .seconds(5))
+    try await socket.api.answer(type, at: path.with("consistency", "local"), timeout: .ofLook(isLive: isLive))
   }
 }
 

@@ -14,6 +14,7 @@ import Testing
 
 @testable import LinksFixtures
 @testable import ReplicaFixtures
+@testable import SegmentsFixtures
 
 #if canImport(Glibc)
   import Glibc
@@ -426,6 +427,14 @@ extension Mutant {
     let arena = Arena.tuning(mutant == .profileSwitchedAtOnce ? .forgedContexts : .badChallenger)
     let seed = try #require(hunt(mutant, in: arena, from: 1, patience: Self.patience)?.seed)
     #expect(arena.violation(seed: seed, with: nil) == nil)
+  }
+
+  @Test(arguments: chosen.filter { $0 == .retiredPeerKeyTrusted }, WithheldSuccession.allCases)
+  func `SHARD-13: attesters need their own check of retired keys`(mutant: Mutant, fraud: WithheldSuccession) throws {
+    #expect(try fraud.violation() == nil)
+    Mutant.active = mutant
+    defer { Mutant.active = nil }
+    #expect(try fraud.violation() != nil)
   }
 
   /// A mutant without an arena gets plain storms, which have no private books.

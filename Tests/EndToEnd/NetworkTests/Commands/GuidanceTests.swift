@@ -35,6 +35,13 @@ extension NetworkTests {
       }
     }
 
+    @Test func aDevnetRefusesShardsWithAVaultBeforeItMakesAnything() throws {
+      let folder = try #require(TemporaryFolder())
+      defer { folder.remove() }
+      let result = Program.run(["devnet", "up", "--dir", folder.path("d"), "--detach", "--vault", "--shards", "1"])
+      #expect(result.code == 2 && result.error.contains("cannot be combined with --vault"), result.summary)
+    }
+
     @Test func aDirectoryGetsTheSameHintsAsAFile() throws {
       let folder = try #require(TemporaryFolder())
       defer { folder.remove() }

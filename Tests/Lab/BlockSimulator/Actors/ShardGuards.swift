@@ -76,6 +76,9 @@ final class ShardGuards {
     guard suspect == nil else { return }
     if run.sometimes(10) { watcher = Self.replay(after: followed[followed.count - 2], checker) }
     if watcher.judge(segment, against: checkpoint) != .valid { suspect = checkpoint }
+    // No committee of these runs has a retired key. A resumed anchor has dropped blocks, and has closed its shards.
+    let isConfirmed = checker.record?.status != .open || watcher.claims.allSatisfy(anchor.network.confirms)
+    run.require(isConfirmed, "SHARD-13", "honest attesters would refuse checkpoint \(checkpoint.number)")
   }
 
   private func attest(_ checkpoint: ShardCheckpoint, _ entry: CheckpointRecord) {

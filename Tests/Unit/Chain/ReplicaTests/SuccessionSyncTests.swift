@@ -127,6 +127,16 @@ import Wire
     #expect(try trust.key == key(1))
   }
 
+  @Test func `REKEY-8: a late certificate of an earlier hand-over brings no retired key back`() throws {
+    var trust = SyncTrust(try pin(at: 0))
+    trust.follow([try endorsed(0, 1)], now: 0, scheme: .ed25519)
+    _ = trust.follow(try page((1, 2)), from: 0)
+    _ = trust.follow(try page((0, 1)), from: 1)
+    #expect(trust.key == nil)
+    _ = trust.follow(try page((1, 2)), from: 0)
+    #expect(try trust.key == key(2))
+  }
+
   @Test func `REKEY-3 REKEY-8: certified successions are followed after the replacement of a lost key`() throws {
     var trust = SyncTrust(try pin(at: 0))
     _ = trust.follow(try page((1, 2)), from: 0)

@@ -91,6 +91,18 @@ import Testing
     #expect(try await outcome(of: script, errorsMax: 5).outcome == nil)
   }
 
+  @Test func theClaimsOfAnAttemptThatDiedAreForgotten() async throws {
+    let claims: [AnchorClaim] = [.key(generation: 3, .zero), .block(height: 9, header: .zero, stateRoot: .zero)]
+    let lines = claims.map { "echo \(ReplayReport.claim($0).line); " }.joined()
+    let script = "read job; \(lines)[ -e \"$2/once\" ] && echo valid && read more; : > \"$2/once\""
+    let runner = ReplayRunner(isBackground: true, listsClaims: true, program: ["/bin/sh", "-c", script, "sh"])
+    let history = try chain.history(archive)
+    while (try? await runner.outcome(of: chain.id(3), accepted: 0, history: history)) == nil {
+      try await Task.sleep(for: .milliseconds(5))
+    }
+    #expect(runner.claims == claims)
+  }
+
   @Test func onlyRepeatedTrapsDuringExecutionCountAgainstASegment() async throws {
     let result = try await outcome(of: "echo progress 0 0; kill -ILL $$", errorsMax: 5)
     #expect(result.outcome == .crashes && result.errors == 2)

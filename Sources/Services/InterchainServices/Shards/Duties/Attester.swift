@@ -1,11 +1,14 @@
-// An anchor validator's duties: stores and attests segments (SHARD-6), judges disputes (SHARD-8), values exits (SHARD-11).
+// An anchor validator's duties: stores and attests segments (SHARD-6, SHARD-13), judges disputes (SHARD-8), values exits (SHARD-11).
 
 import APIModel
+import Clearing
 import Client
+import Execution
 import Ledger
 import Logging
 import Platform
 import Primitives
+import Segments
 import ServiceRuntime
 import Shards
 
@@ -13,6 +16,8 @@ struct Attester: Duty {
   /// At the newest checkpoint whose segment is stored and has given its root.
   private var state: ShardState?
   private var refused: RefusedSegment?
+  private var anchorTerms: AnchorTerms?
+  private var reliance: RelianceCheck = RelianceCheck()
   private let replay: ReplayRunner = ReplayRunner(isBackground: true)
 
   mutating func pass(_ view: AnchorView, in session: ShardSession) async {
@@ -52,14 +57,19 @@ struct Attester: Duty {
     let chain: [CheckpointID] = [view.acceptedID] + view.undecided.map(\.id)
     // The state is behind the accepted checkpoint, or at one that has been reverted.
     if state.map({ !chain.contains($0.checkpoint.id) }) ?? true {
-      _ = try await session.history.genesis()
+      anchorTerms = try await session.history.genesis().market.anchor
       state = try await session.history.state(at: view.acceptedID, from: state, accepted: view.accepted)
     }
+    reliance.keep(only: chain)
     let deadline: Instant = Clock.monotonic + Duration64.second
     for id in chain where id.number > state?.checkpoint.number ?? 0 && Clock.monotonic < deadline {
       if let refused, refused.number == id.number { throw refused }
       do {
-        state = try await session.history.state(at: id, from: state, accepted: view.accepted)
+        let next: ShardState = try await session.history.state(at: id, from: state, accepted: view.accepted)
+        if let state, let anchorTerms {
+          reliance.note(AnchorReliance(on: anchorTerms, from: state.records, to: next.records), of: id)
+        }
+        state = next
       } catch let error as RefusedSegment {
         refused = error
         throw error
@@ -67,15 +77,18 @@ struct Attester: Duty {
     }
   }
 
-  private func attest(_ view: AnchorView, in session: ShardSession) async throws {
-    guard view.record.status == .open, let followed: UInt64 = state?.checkpoint.number else { return }
-    for (id, record) in view.undecided where id.number <= followed && record.phase == .signed {
-      guard record.attestations.choice(of: session.anchor.publicKey) == nil, session.archive.segment(id) != nil,
-        try await session.anchor.send(.attest(id))
-      else { continue }
+  private mutating func attest(_ view: AnchorView, in session: ShardSession) async throws {
+    guard view.record.status == .open else { return reliance.rest() }
+    for (id, record) in view.undecided where record.phase == .signed {
+      guard record.attestations.choice(of: session.anchor.publicKey) == nil, session.archive.segment(id) != nil else {
+        continue
+      }
+      guard try await reliance.permits(id, in: view, session) else { return }
+      guard try await session.anchor.send(.attest(id)) else { continue }
       session.log.info(
         "attested checkpoint \(id.number)", metadata: ["bytes": "\(session.archive[.segment(id.number)]?.size ?? 0)"])
     }
+    reliance.rest()
   }
 
   private func judge(_ view: AnchorView, in session: ShardSession) async throws {

@@ -110,6 +110,13 @@ final class AnchorReader: Sendable {
 
   func status() async throws -> NodeAPI.NodeCondition { try await api.condition(timeout: timeout) }
 
+  /// In force now. Zero before the first key exists.
+  func groupKey() async throws -> PublicKey {
+    let path: RequestPath = RequestPath("status").with("consistency", "local")
+    let status: StatusDocument = try await api.read(StatusDocument.self, at: path, timeout: timeout)
+    return status.groupKey.flatMap { PublicKey(hex: $0) } ?? .zero
+  }
+
   func validators() async throws -> [ValidatorsDocument.Validator] {
     try await api.read(ValidatorsDocument.self, at: RequestPath("validators"), timeout: timeout).validators
   }

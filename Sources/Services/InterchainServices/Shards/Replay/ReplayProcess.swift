@@ -43,7 +43,7 @@ package final class ReplayProcess {
 
   /// What has happened since the last call.
   package func events() -> [Event] {
-    var buffer: [UInt8] = [UInt8](repeating: 0, count: 4096)
+    var buffer: [UInt8] = [UInt8](repeating: 0, count: 256 << 10)
     let count: Int = recv(channel, &buffer, buffer.count, Int32(MSG_DONTWAIT))
     if count < 0, errno == EAGAIN || errno == EINTR { return [] }
     guard count > 0 else { return [.ended(signal: reap())] }

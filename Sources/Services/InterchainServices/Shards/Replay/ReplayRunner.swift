@@ -4,6 +4,7 @@ import Glibc
 import Logging
 import Platform
 package import Primitives
+package import Segments
 package import Shards
 
 package enum ReplayOutcome: Equatable, CustomStringConvertible {
@@ -35,7 +36,11 @@ package final class ReplayRunner {
   private static let trapsMax: Int = 3
   private static let progressInterval: Instant = 5 * Duration64.second
 
+  /// SHARD-13: those of the checkpoint that was just found valid, if the runner lists them.
+  package private(set) var claims: [AnchorClaim] = []
+
   private let isBackground: Bool
+  private let listsClaims: Bool
   private let program: [String]
   private var process: ReplayProcess?
   private var target: CheckpointID?
@@ -44,8 +49,11 @@ package final class ReplayRunner {
   private var trapCount: Int = 0
 
   /// The default program is this very executable, even if its file has been replaced since.
-  package init(isBackground: Bool, program: [String] = ["/proc/self/exe", "shard", "replay"]) {
+  package init(
+    isBackground: Bool, listsClaims: Bool = false, program: [String] = ["/proc/self/exe", "shard", "replay"]
+  ) {
     self.isBackground = isBackground
+    self.listsClaims = listsClaims
     self.program = program
   }
 
@@ -71,8 +79,8 @@ package final class ReplayRunner {
       process = try ReplayProcess(
         program + ["--dir", FilePaths.absolute(history.archive.directory)] + (isBackground ? ["--background"] : []))
     }
-    process?.start(ReplayJob(id: id, period: history.terms.periods.segment))
-    attempt = Attempt()
+    process?.start(ReplayJob(id: id, period: history.terms.periods.segment, listsClaims: listsClaims))
+    (attempt, claims) = (Attempt(), [])
     history.log.log(level: isBackground ? .notice : .debug, "replaying checkpoint \(id.number)")
   }
 
@@ -81,6 +89,7 @@ package final class ReplayRunner {
     case .report(.progress(let done, let total)):
       attempt?.isExecuting = true
       if done > 0 { logProgress("block \(done) of \(total)", of: id, history.log) }
+    case .report(.claim(let claim)): claims.append(claim)
     case .report(.valid): (result, attempt) = (.valid, nil)
     case .report(.invalid(let reason)): (result, attempt) = (.invalid(reason), nil)
     case .report(.needsVersion(let version)): (result, attempt) = (.needsVersion(version), nil)

@@ -6,36 +6,41 @@ import Execution
 import Glibc
 import Platform
 package import Primitives
-import Segments
+package import Segments
 package import Shards
 import Sodium
+import Wire
 
 /// One line from the service to its child.
 package struct ReplayJob: Equatable {
   let id: CheckpointID
   /// `ShardPeriods.segment`.
   let period: Timestamp
+  /// Whether a valid segment's `AnchorClaim`s are reported too.
+  let listsClaims: Bool
 
-  package init(id: CheckpointID, period: Timestamp) {
+  package init(id: CheckpointID, period: Timestamp, listsClaims: Bool = false) {
     self.id = id
     self.period = period
+    self.listsClaims = listsClaims
   }
 
-  package var line: String { "\(id.shard.hex) \(id.number) \(id.hash.hex) \(period)" }
+  package var line: String { "\(id.shard.hex) \(id.number) \(id.hash.hex) \(period) \(listsClaims)" }
 
   package init?(line: String) {
     let words: [String] = line.split(separator: " ").map(String.init)
-    guard words.count == 4, let shard = Digest(hex: words[0]), let number = UInt64(words[1]),
-      let hash = Digest(hex: words[2]), let period = Timestamp(words[3])
+    guard words.count == 5, let shard = Digest(hex: words[0]), let number = UInt64(words[1]),
+      let hash = Digest(hex: words[2]), let period = Timestamp(words[3]), let listsClaims = Bool(words[4])
     else { return nil }
-    self.init(id: CheckpointID(shard: shard, number: number, hash: hash), period: period)
+    self.init(id: CheckpointID(shard: shard, number: number, hash: hash), period: period, listsClaims: listsClaims)
   }
 }
 
-/// One line from the child. All but `progress` end a job.
+/// One line from the child. All but `progress` and `claim` end a job.
 package enum ReplayReport: Equatable {
   /// Blocks. The first one says that the predecessor's state and the segment are in memory.
   case progress(done: Int, total: Int)
+  case claim(AnchorClaim)
   case valid
   case invalid(String)
   case needsVersion(ProtocolVersion)
@@ -45,6 +50,7 @@ package enum ReplayReport: Equatable {
   package var line: String {
     switch self {
     case .progress(let done, let total): "progress \(done) \(total)"
+    case .claim(let claim): "claim \(Hex.encode(claim.wireBytes))"
     case .valid: "valid"
     case .invalid(let reason): "invalid \(printable(reason))"
     case .needsVersion(let version): "version \(version)"
@@ -58,6 +64,9 @@ package enum ReplayReport: Equatable {
     let numbers: [Int] = rest.split(separator: " ").compactMap { Int($0) }
     switch word {
     case "progress" where numbers.count == 2: self = .progress(done: numbers[0], total: numbers[1])
+    case "claim":
+      let claim: AnchorClaim? = Hex.decode(rest).flatMap { try? WireReader.decode(AnchorClaim.self, from: $0) }
+      self = claim.map(ReplayReport.claim) ?? .failed(line)
     case "valid" where rest.isEmpty: self = .valid
     case "invalid": self = .invalid(rest)
     case "version": self = ProtocolVersion(rest).map(ReplayReport.needsVersion) ?? .failed(line)
@@ -109,7 +118,9 @@ public struct ReplayWorker {
       report(.progress(done: done, total: total))
     }
     switch verdict {
-    case .valid: return .valid
+    case .valid:
+      for claim in warm?.claims ?? [] where job.listsClaims { report(.claim(claim)) }
+      return .valid
     case .invalid(let fault): return .invalid(fault.description)
     case .undecided(.needsVersion(let version)): return .needsVersion(version)
     case .undecided(let fault): return .failed(fault.description)
