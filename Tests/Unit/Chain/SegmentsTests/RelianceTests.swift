@@ -54,16 +54,25 @@ import Wire
   }
 
   @Test func `SHARD-13: a delivery that waits behind a sealed batch counts in the segment that executes it`() throws {
-    let shard = try TestShard { $0.parameters.append(ParameterValue(.sealing, 1)) }
+    let shard = try TestShard {
+      SimulatedNetwork.shortEpochs(&$0)
+      $0.parameters.append(ParameterValue(.sealing, 1))
+    }
     let (network, thief) = (shard.network, shard.traders[0])
-    for _ in 0..<100 where network.executor.system.sealingKeys.active == nil { network.makeBlock() }
+    for _ in 0..<100 where network.executor.system.sealingKeys.active == nil {
+      shard.clock.now += Duration64.second
+      network.makeBlock()
+    }
     try shard.endSegment()
     let key = try #require(network.executor.system.sealingKeys.active?.publicKey)
     var envelope = try network.transaction([.cancel(.all)], by: thief)
       .sealed(to: key, seed: SecretBytes(copying: network.root.bytes))
     envelope.signature = thief.sign(envelope.signingBytes)
     network.submit(bytes: envelope.wireBytes)
-    for _ in 0..<20 where !network.isLocked { network.makeBlock(bundles: 0) }
+    for _ in 0..<20 where !network.isLocked {
+      shard.clock.now += 25 * Duration64.millisecond
+      network.makeBlock(bundles: 0)
+    }
     shard.anchor.handOver()
     network.submit(
       WithheldSuccession.deposit(on: shard, height: 1, signedBy: shard.anchor.groupSigners[0]).request, by: thief)
