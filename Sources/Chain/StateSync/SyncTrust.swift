@@ -21,8 +21,8 @@ public struct SyncTrust {
   private let retiredBefore: Int
   /// The place of the earliest key whose certified succession has been followed. Before it, the pin has moved by identity keys alone.
   private var firstCertified: Int = .max
-  /// The keys that have certified a successor. An earlier certified succession can lead the pin back to one of them.
-  private var handedOver: Set<PublicKey> = []
+  /// The successor that each key has certified. An earlier certified succession can lead the pin back to one of these keys.
+  private var certified: [PublicKey: PublicKey] = [:]
   private var reached: [ValidatorIndex: PublicKey] = [:]
   /// The last committee that has certified a successor of its key; nil until one has been followed.
   public private(set) var retiredCommittee: Epoch?
@@ -37,7 +37,7 @@ public struct SyncTrust {
   }
 
   /// The newest key, which alone may have signed a checkpoint. Nil while the pin is on a key that it has seen retired.
-  public var key: PublicKey? { isForked || handedOver.contains(pin.groupKey) ? nil : pin.groupKey }
+  public var key: PublicKey? { isForked || certified[pin.groupKey] != nil ? nil : pin.groupKey }
 
   /// The key whose successors `peer` is asked for next.
   public func start(for peer: ValidatorIndex) -> PublicKey { reached[peer] ?? origin }
@@ -60,7 +60,8 @@ public struct SyncTrust {
         var moved = pin(rewoundTo: place)
         guard (try? moved.follow(succession)) != nil else { return false }
         if place < firstCertified { (firstCertified, reached) = (place, [:]) }
-        handedOver.insert(succession.oldKey)
+        let earlier = certified.updateValue(moved.groupKey, forKey: succession.oldKey)
+        isForked = earlier != nil && earlier != moved.groupKey
         (pin, retiredCommittee) = (moved, succession.certificate.epoch)
         compareWithEndorsed()
       } else if succession.next.newKey != pin.successor(ofKeyAt: place) {

@@ -41,7 +41,11 @@ class Signer:
         named = successor.public + struct.pack("<I", generation)
         path = bytes(5)
         statement = bytes(56) + _root(_NEXT_KEYS, self.public, named, path)
-        return (self.public + named + statement + self._sign(self._message(statement)) + path).hex()
+        return (self.public + named + self.signed(statement) + path).hex()
+
+    def signed(self, statement: bytes) -> bytes:
+        """An encoded certificate."""
+        return statement + self._sign(self._message(statement))
 
     def certify(self, certificate: Document, successions: Sequence[str] = ()) -> None:
         """Puts its own signature on the header and state root of a printed certificate."""

@@ -133,8 +133,10 @@ import Wire
     _ = trust.follow(try page((1, 2)), from: 0)
     _ = trust.follow(try page((0, 1)), from: 1)
     #expect(trust.key == nil)
+    var misled = trust
+    _ = misled.follow(try page((1, 500)), from: 1)
     _ = trust.follow(try page((1, 2)), from: 0)
-    #expect(try trust.key == key(2))
+    #expect(try trust.key == key(2) && misled.isForked)
   }
 
   @Test func `REKEY-3 REKEY-8: certified successions are followed after the replacement of a lost key`() throws {

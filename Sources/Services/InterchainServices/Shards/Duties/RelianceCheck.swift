@@ -40,7 +40,11 @@ struct RelianceCheck {
       guard let outcome = try await replay.outcome(of: id, accepted: view.accepted, history: session.history) else {
         return false
       }
-      // Any other segment is attested as always, so that a watcher's challenge costs its signers their bonds.
+      if case .needsVersion(let version) = outcome, try await anchor.protocolVersion() >= version {
+        throw CommandFailure(
+          .failed, "checkpoint \(id.number) runs protocol version \(version)", hint: "run the same release as the node")
+      }
+      // An invalid segment is attested as always, so that a watcher's challenge costs its signers their bonds.
       guard outcome == .valid else { return true }
       current = (id, replay.claims, nil)
     }
