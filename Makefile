@@ -35,8 +35,8 @@ format: ## rewrite the sources in the project's format
 lint: ## refuse what the format, the linters or the shell checker object to
 	@deploy/dev/lint.sh
 
-test: ## the quick tier: every area and system, on the quick build
-	@deploy/dev/test.sh $(if $(FULL),full,quick) $(selected)
+test: ## the quick tier: every area and system, on the quick build; CHECKED=1 adds the checked tier, as in CI
+	@deploy/dev/test.sh $(if $(FULL),full,$(if $(CHECKED),both,quick)) $(selected)
 
 ##@ Slower tests
 

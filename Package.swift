@@ -407,10 +407,15 @@ struct Module {
     path.hasPrefix("Sources/Base") || ["Curve", "Pricing", "Reliability", "ZeroKnowledge"].contains(name)
   }
 
+  /// No test of the checked tier uses these, and optimising them takes longer than it saves the other tests.
+  private var isAroundCores: Bool {
+    path.contains(/^Sources.(SDK|Node|Tools)/) && name != "OptionChains" || name == "Experiments"
+  }
+
   private var optimising: [String] {
     // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
     var flags = Build.current == .checked ? [] : ["-Xfrontend", "-gline-tables-only"]
-    if code == .unoptimised { flags.append("-Onone") }
+    if code == .unoptimised || Build.current == .checked && isAroundCores { flags.append("-Onone") }
     // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
     if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { flags.append("-cross-module-optimization") }
     return flags

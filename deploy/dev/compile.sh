@@ -37,7 +37,7 @@ mkdir -p "$NOVATION_HEADERS"
 # The compilers allocate gigabytes, and spend less time on it with huge pages and larger thread caches.
 export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000}
 # SwiftPM compiles every fetched manifest again when a variable changes.
-unset AREA ARGS FILTER FULL MAKEFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMERR MAKE_TERMOUT MFLAGS OLDPWD
+unset AREA ARGS CHECKED FILTER FULL MAKEFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMERR MAKE_TERMOUT MFLAGS OLDPWD
 # The scripts rely on the output paths of this build system.
 exec env -u SHLVL swift build --build-system native --scratch-path "$folder" -debug-info-format none \
   "${options[@]}" "${@:2}" | deploy/dev/build-output.sh

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Usage: test.sh quick|checked|release|full [OPTION...]
+# Usage: test.sh quick|checked|both|release|full [OPTION...]
 #        test.sh area AREA [OPTION...]
-#        test.sh compile_checked
 # Builds and runs one tier of docs/spec/development/testing.md. The options go to run-tests.py:
 #   deploy/dev/test.sh quick --filter ConsensusTests
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -72,11 +71,25 @@ quick() {
     "${python_package[@]}" "${quick_vault[@]}" "${scripts[@]}" "$@"
 }
 
-compile_checked() { compile checked "$(checked_targets)"; }
-
 checked() {
-  compile_checked
+  compile checked "$(checked_targets)"
   run --full '^MutantTests\.' "${margin_search[@]}" "$@"
+}
+
+# The quick and the checked tier on the checked build. That compiles the cores once, and the quick tier gains from their speed.
+both() {
+  local targets product
+  targets="$(quick_targets) $(checked_targets)"
+  compile checked "$targets"
+  # The tests know an executable that is no release by the name of its folder.
+  mkdir -p .build/builds/checked/quick
+  for product in novation novation-lab; do
+    NOVATION_TESTS=$targets deploy/dev/compile.sh checked --product "$product"
+    strip -o ".build/builds/checked/quick/$product" ".build/builds/checked/release/$product"
+  done
+  deploy/dev/test-tools.sh
+  NOVATION_EXECUTABLE=$PWD/.build/builds/checked/quick/novation run --suites "$(nproc)" --full '^MutantTests\.' \
+    "${python_package[@]}" "${quick_vault[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
 }
 
 # The tests themselves need no optimisation, so they are compiled in the quick build.
@@ -101,6 +114,6 @@ full() {
 }
 
 case ${1:-} in
-area | quick | checked | compile_checked | release | full) "$@" ;;
-*) refuse "usage: deploy/dev/test.sh quick|checked|release|full|area AREA [OPTION...]" ;;
+area | quick | checked | both | release | full) "$@" ;;
+*) refuse "usage: deploy/dev/test.sh quick|checked|both|release|full|area AREA [OPTION...]" ;;
 esac

@@ -9,10 +9,6 @@ import Primitives
 import Server
 import TraderCommands
 
-#if MUTANTS
-  #error("The checked build has bugs compiled in on purpose, so it has no executable.")
-#endif
-
 @main
 enum Program {
   /// The first thread waits here until the command ends the process. An asynchronous `main` would end the thread instead: to

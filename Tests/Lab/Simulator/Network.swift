@@ -118,16 +118,21 @@ extension Simulation {
 
   private func view(of host: SimulatedHost) -> AdversaryView {
     let victim = hosts.first { $0.isHonest && $0.isUp }
-    // To look at the ceremonies copies the replica.
+    var view = AdversaryView(
+      now: now, wall: host.clock.wall(at: now), view: host.process?.look { $0.consensus.view } ?? 0,
+      delay: victim?.process?.look { $0.consensus.currentDelay } ?? Duration64.second, keys: nil, sealingKeys: nil,
+      coinKeys: nil, succession: nil)
+    // The ceremonies are large, and most adversaries ignore them.
     let attacksCeremonies =
       host.adversary is any LaneForging || host.adversary is HandoverSaboteur || host.adversary is SuccessionForger
-    let system: SystemState? = attacksCeremonies ? host.process?.replica.system : nil
-    return AdversaryView(
-      now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
-      delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
-      keys: system?.finalKeys.running,
-      sealingKeys: system?.finalSealingKeys.ceremony?.state, coinKeys: system?.finalCoinKeys.ceremony?.state,
-      succession: system?.finalKeys.uncertifiedSuccession)
+    guard attacksCeremonies else { return view }
+    host.process?.look { replica in
+      view.keys = replica.system.finalKeys.running
+      view.sealingKeys = replica.system.finalSealingKeys.ceremony?.state
+      view.coinKeys = replica.system.finalCoinKeys.ceremony?.state
+      view.succession = replica.system.finalKeys.uncertifiedSuccession
+    }
+    return view
   }
 
   /// `message` is what `bytes` encode, for scripts.

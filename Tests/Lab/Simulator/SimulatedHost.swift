@@ -63,6 +63,9 @@ package final class Process {
   package var replica: Replica
 
   init(_ replica: Replica) { self.replica = replica }
+
+  /// For frequent looks at a computed part. Through `replica`, each would first copy the whole replica.
+  @inline(never) func look<Part>(at part: (inout Replica) -> Part) -> Part { part(&replica) }
 }
 
 /// What a vote says, as far as two of one validator have to differ.

@@ -21,14 +21,14 @@ extension Simulation {
     if host.isRecovering, block.header.view > host.forgotten, host.process?.replica.consensus.isAmnesiac == false {
       host.safeFrom = host.safeFrom ?? block.header.height
     }
-    // To look at a whole replica copies it, which most runs, without a group key, need not do.
-    if options.epochBlocks > 0, let replica = host.process?.replica, let keys = replica.groupKeys {
+    if options.epochBlocks > 0, let process = host.process, let keys = process.look(at: { $0.groupKeys }) {
       thresholdChecker.sees(keys, at: block.header.height, self)
-      let needsShare = replica.index != nil
-      thresholdChecker.sees(host.identity, holdsShare: !needsShare || replica.holdsShare, at: block.header.height)
+      let holdsShare = process.look { $0.index == nil || $0.holdsShare }
+      thresholdChecker.sees(host.identity, holdsShare: holdsShare, at: block.header.height)
       if isNew {
-        keyScheduleChecker.sees(block.header, replica.keySchedule, at: replica.finalHeight, self)
-        handoverStrikes?.sees(replica.keySchedule, self)
+        let (schedule, height) = process.look { ($0.keySchedule, $0.finalHeight) }
+        keyScheduleChecker.sees(block.header, schedule, at: height, self)
+        handoverStrikes?.sees(schedule, self)
       }
     }
     guard isNew else { return }
@@ -81,7 +81,7 @@ extension Simulation {
     note(.blockCertified)
     host.certifiedHeight = max(host.certifiedHeight, certificate.height)
     let executed = checker.entry(at: certificate.height)
-    let key = host.process?.replica.keySchedule.groupKey(at: certificate.height)
+    let key = host.process?.look { $0.keySchedule.groupKey(at: certificate.height) }
     thresholdChecker.sees(certificate, executed: executed, key: key, "node \(host.number)", self)
   }
 

@@ -1,10 +1,10 @@
 /// How this executable was compiled. Both kinds follow the same rules and store the same bytes.
 public enum BuildKind: String, Sendable {
-  /// Mostly unoptimised, as by `make demo` and `swift build`.
+  /// Mostly unoptimised, as by `make demo` and `swift build`. The tests' checked build counts as this too.
   case quick
   case release
 
-  #if QUICK || DEBUG
+  #if QUICK || DEBUG || MUTANTS
     public static let current: BuildKind = .quick
   #else
     public static let current: BuildKind = .release

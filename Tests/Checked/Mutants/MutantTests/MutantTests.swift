@@ -359,19 +359,19 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? (ProfitScenario.killers[self] == nil ? 1 : 2) }
 
   private static let seeds: [Mutant: UInt64] = [
-    .withdrawableIgnoresAllowance: 3, .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19,
-    .fallbackAfterFinalize: 27, .finalizeAfterFallback: 23, .voteUnverified: 5, .headerUnverified: 20,
-    .viewsBetweenUnchecked: 17, .executedRootUnchecked: 18, .timestampUnchecked: 18, .amnesiacVotes: 21,
-    .amnesiaFloorForgotten: 13, .votesNotRewritten: 42, .batchesNotRewritten: 1, .readAsksOnlyItself: 10,
-    .readBeforeExecution: 115, .journalChecksumIgnored: 21, .journalEndMarkIgnored: 3, .rollbackKeepsTree: 78,
+    .withdrawableIgnoresAllowance: 3, .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 21,
+    .fallbackAfterFinalize: 30, .finalizeAfterFallback: 23, .voteUnverified: 5, .headerUnverified: 24,
+    .viewsBetweenUnchecked: 17, .executedRootUnchecked: 18, .timestampUnchecked: 18, .amnesiacVotes: 34,
+    .amnesiaFloorForgotten: 13, .votesNotRewritten: 42, .batchesNotRewritten: 1, .readAsksOnlyItself: 13,
+    .readBeforeExecution: 118, .journalChecksumIgnored: 21, .journalEndMarkIgnored: 3, .rollbackKeepsTree: 89,
     .lastComeFirstServed: 7, .settlementUnrounded: 13, .auctionHeldForFree: 3, .outflowCountedPerAccount: 31,
     .seedNotRenewed: 6, .epochIgnoresTime: 2, .undoForgetsChange: 2, .stalledChainNotCut: 5, .seatWithdrawalFalls: 2,
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
     .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 3, .payoutIgnoresCover: 21, .doubtEntersSettlement: 3,
     .futureCandidateAccepted: 15, .poolTornUpEarly: 2, .poolSaleUnbounded: 3, .callBackdated: 2,
     .settlementMeanIgnored: 13, .resealedTransactionRefused: 2, .peerPathUnchecked: 2, .packetLinkUnchecked: 2,
-    .linkAllowanceIgnored: 2, .bookMemberUnchecked: 2, .unopenedSeatsUnreserved: 3, .attestBeforeSync: 2,
-    .noticeSkipped: 3,
+    .linkAllowanceIgnored: 2, .bookMemberUnchecked: 2, .unopenedSeatsUnreserved: 3, .attestBeforeSync: 3,
+    .noticeSkipped: 3, .repairedShareUnchecked: 2, .openInterestOneSided: 2, .futureGainUnpaid: 2,
   ]
 }
 

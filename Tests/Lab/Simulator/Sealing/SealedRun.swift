@@ -45,7 +45,7 @@ package final class SealedRun {
 
   /// The key that a client of this node would seal to.
   func key(at host: SimulatedHost) -> PublicKey? {
-    guard let key: ThresholdKey = host.process?.replica.system.finalSealingKeys.active else { return nil }
+    guard let key: ThresholdKey = host.process?.look(at: { $0.system.finalSealingKeys.active }) else { return nil }
     coalition.learn(key)
     return key.publicKey
   }
@@ -85,7 +85,7 @@ package final class SealedRun {
   func sees(_ effects: [Effect], of host: SimulatedHost, _ simulation: Simulation) {
     for case .keepSecrets(let secrets) in effects { coalition.learn(secrets: secrets, of: host.signer.publicKey) }
     guard host.isHonest else { return }
-    if let close: SealLock = host.process?.replica.clearing.sealLock { barrier?.sees(executed: close) }
+    if let close: SealLock = host.process?.look(at: { $0.clearing.sealLock }) { barrier?.sees(executed: close) }
     for case .finalized(let block) in effects where block.header.height == chain.lockedAt && host.isUp {
       onClose?(host)
       strike(host, simulation)
