@@ -409,16 +409,21 @@ struct Module {
 
   /// No test of the checked tier uses these, and optimising them takes longer than it saves the other tests.
   private var isAroundCores: Bool {
-    path.contains(/^Sources.(SDK|Node|Tools)/) && name != "OptionChains" || name == "Experiments"
+    path.contains(/^Sources.(SDK|Node|Tools)/) && name != "OptionChains"
+      || ["Experiments", "HTTPServing", "Networking", "ServiceKit"].contains(name)
   }
 
   private var optimising: [String] {
-    // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
-    var flags = Build.current == .checked ? [] : ["-Xfrontend", "-gline-tables-only"]
-    if code == .unoptimised || Build.current == .checked && isAroundCores { flags.append("-Onone") }
     // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
-    if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { flags.append("-cross-module-optimization") }
-    return flags
+    let specialising =
+      path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) ? ["-cross-module-optimization"] : []
+    guard Build.current == .checked else {
+      // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
+      return ["-Xfrontend", "-gline-tables-only"] + (code == .unoptimised ? ["-Onone"] : []) + specialising
+    }
+    // Like the quick build, it passes -Onone to every module, which spares it the optimising of the fetched packages.
+    guard code != .unoptimised, !isAroundCores else { return [] }
+    return ["-Xfrontend", "-O"] + (specialising.isEmpty ? ["-Xfrontend", "-enable-default-cmo"] : specialising)
   }
 
   /// Instrumented code is slow to compile, so only the engine is optimised, and what merely makes seeds is left plain.

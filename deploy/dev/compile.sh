@@ -18,8 +18,8 @@ folder=$PWD/.build/builds/$NOVATION_BUILD
 case $NOVATION_BUILD in
 release) options=(-c release "${brief[@]}") folder=.build ;;
 # The release configuration compiles a module in one process, which takes less time than file by file.
-quick) options=(-c release -Xswiftc -Onone -Xcxx -O0 "${briefer[@]}") ;;
-checked) options=(-c release "${briefer[@]}") ;;
+# Package.swift says which modules each of these builds optimises all the same.
+quick | checked) options=(-c release -Xswiftc -Onone -Xcxx -O0 "${briefer[@]}") ;;
 fuzz) options=(-c debug) ;;
 debug)
   # One area has fewer dependencies, so it must not rewrite our Package.resolved.

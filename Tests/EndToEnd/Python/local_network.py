@@ -119,6 +119,11 @@ def is_optimised() -> bool:
     return Path(os.environ["NOVATION_EXECUTABLE"]).resolve().parent.name != "quick"
 
 
+def has_optimised_cores() -> bool:
+    """The checked build has, although its executable is no release."""
+    return is_optimised() or Path(os.environ["NOVATION_EXECUTABLE"]).resolve().parents[1].name == "checked"
+
+
 def require_optimised() -> None:
     if not is_optimised():
         raise unittest.SkipTest("it belongs to make test-release")

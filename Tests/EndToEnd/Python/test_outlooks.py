@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 
 import httpx
 from fed_network import FUTURE, FedDevnet
-from local_network import PATIENCE, execute, is_optimised, until
+from local_network import PATIENCE, execute, has_optimised_cores, until
 from novation import Place
 
 OPTIONS = [f"{FUTURE}-{strike}-{kind}" for strike in range(90_000, 110_000, 1_000) for kind in "CP"]
@@ -55,7 +55,7 @@ class OutlookTests(unittest.TestCase):
 
     def test_nothing_is_computed_for_a_client_that_asks_about_32_heavy_accounts_and_leaves(self) -> None:
         # One outlook must take much longer than the client stays.
-        orders = 4000 if is_optimised() else 400
+        orders = 4000 if has_optimised_cores() else 400
         heavy = [self.account_with_orders("alice", OPTIONS, orders) for _ in range(32)]
         other = self.account_with_orders("bob", [FUTURE], OTHER_ORDERS)
         self.ask_and_leave(heavy, "192.0.2.1")

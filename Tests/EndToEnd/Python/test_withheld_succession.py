@@ -1,4 +1,4 @@
-"""SHARD-13 on real processes: a shard that has missed a succession believes the retired key, and its attester does not."""
+"""SHARD-13 on real processes: a shard believes a retired key of its anchor, and the attester does not."""
 
 import json
 import os

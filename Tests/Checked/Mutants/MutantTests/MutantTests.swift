@@ -367,7 +367,7 @@ extension Mutant {
     .lastComeFirstServed: 7, .settlementUnrounded: 13, .auctionHeldForFree: 3, .outflowCountedPerAccount: 31,
     .seedNotRenewed: 6, .epochIgnoresTime: 2, .undoForgetsChange: 2, .stalledChainNotCut: 5, .seatWithdrawalFalls: 2,
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
-    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 3, .payoutIgnoresCover: 21, .doubtEntersSettlement: 3,
+    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 6, .payoutIgnoresCover: 21, .doubtEntersSettlement: 3,
     .futureCandidateAccepted: 15, .poolTornUpEarly: 2, .poolSaleUnbounded: 3, .callBackdated: 2,
     .settlementMeanIgnored: 13, .resealedTransactionRefused: 2, .peerPathUnchecked: 2, .packetLinkUnchecked: 2,
     .linkAllowanceIgnored: 2, .bookMemberUnchecked: 2, .unopenedSeatsUnreserved: 3, .attestBeforeSync: 3,
