@@ -407,7 +407,7 @@ struct Module {
     path.hasPrefix("Sources/Base") || ["Curve", "Pricing", "Reliability", "ZeroKnowledge"].contains(name)
   }
 
-  /// No test of the checked tier uses these, and optimising them takes longer than it saves the other tests.
+  /// No test of the checked tier uses these, so the checked build saves the time of optimising them.
   private var isAroundCores: Bool {
     path.contains(/^Sources.(SDK|Node|Tools)/) && name != "OptionChains"
       || ["Experiments", "HTTPServing", "Networking", "ServiceKit"].contains(name)
@@ -421,7 +421,7 @@ struct Module {
       // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
       return ["-Xfrontend", "-gline-tables-only"] + (code == .unoptimised ? ["-Onone"] : []) + specialising
     }
-    // Like the quick build, it passes -Onone to every module, which spares it the optimising of the fetched packages.
+    // compile.sh passes -Onone to every module, so that the fetched packages compile quickly. Ours override that.
     guard code != .unoptimised, !isAroundCores else { return [] }
     return ["-Xfrontend", "-O"] + (specialising.isEmpty ? ["-Xfrontend", "-enable-default-cmo"] : specialising)
   }

@@ -120,7 +120,7 @@ def is_optimised() -> bool:
 
 
 def has_optimised_cores() -> bool:
-    """The checked build has, although its executable is no release."""
+    """True for a release, and for the executable of the checked build."""
     return is_optimised() or Path(os.environ["NOVATION_EXECUTABLE"]).resolve().parents[1].name == "checked"
 
 
