@@ -37,6 +37,8 @@ class FaultyProxy(ThreadingHTTPServer):
         self.stream_bytes = 0
         self.streams = 0
         self.transactions: list[bytes] = []
+        # The path and query of each read, with the number of transactions that came before it.
+        self.reads: list[tuple[int, str]] = []
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
     def stop(self) -> None:
@@ -53,6 +55,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         self.server.authorization = self.headers["Authorization"]
+        self.server.reads.append((len(self.server.transactions), self.path))
         if not self.path.startswith("/v1/stream"):
             return self.relay(self.server.node.get(self.path, headers=self.known_key()))
         self.server.streams += 1

@@ -20,6 +20,7 @@ from ._errors import InvalidInput
 from ._wire import counted, digest, sized, tagged
 
 SEALED_TAG: int = 214
+SEALED_ACTIONS_MAX: int = 64
 
 _H: bytes = bytes.fromhex("530391e7037067c57df76f5c56784039495fbecc279363e17c5c318328f66d68")
 _EIGHTH: bytes = invert((8).to_bytes(32, "little"))
@@ -36,8 +37,8 @@ def padded_body(actions: Sequence[bytes]) -> bytes:
             )
     body = counted(actions)
     size = next((size for size in _PADDED_SIZES if len(body) + 2 <= size), None)
-    if size is None or len(actions) > 64:
-        raise InvalidInput("an envelope holds at most 64 actions and 4,094 bytes")
+    if size is None or len(actions) > SEALED_ACTIONS_MAX:
+        raise InvalidInput(f"an envelope holds at most {SEALED_ACTIONS_MAX} actions and 4,094 bytes")
     return (struct.pack("<H", len(body)) + body).ljust(size, b"\0")
 
 

@@ -2,6 +2,7 @@
 
 Each order stands alone, as on other venues. The answer has a row for each, and the row of one that the network has
 refused has the status `rejected`. If it refuses all of them, the call raises the first refusal.
+A batch is sealed as a whole, or not at all.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -17,8 +18,8 @@ from ._arguments import flag, listed, order_reference
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
 from ._order_request import OrderRequest
-from ._orders import EDIT_PARAMETERS, Orders, Overtaken, submit, unknown_if_unreadable
-from ._parameters import order_params
+from ._orders import CANCEL_PARAMETERS, EDIT_PARAMETERS, Orders, Overtaken, submit, unknown_if_unreadable
+from ._parameters import is_sealed, order_params
 from ._symbols import order_instrument_of
 
 _ORDER_KEYS: tuple[str, ...] = ("symbol", "type", "side", "amount", "price", "params")
@@ -36,6 +37,8 @@ class Batches(Orders):
         requests = [self._request(*(row[key] for key in _ORDER_KEYS)) for row in rows]
         if len({request.client_id for request in requests}) < len(requests):
             raise ccxt.InvalidOrder("novation each order of a batch needs a clientOrderId of its own")
+        # This refuses a mixture, so the first order can speak for all.
+        is_sealed(self.options, *(row["params"] for row in rows))
         with self._placing(requests):
             answers = await self._create_all(requests)
         return [answers[request.client_id] for request in requests]
@@ -45,7 +48,7 @@ class Batches(Orders):
         """Each dict has the arguments of `edit_order`, and `params` applies to all of them."""
         rows = _arguments_of(orders, params, ("id", *_ORDER_KEYS))
         given = [order_params(row["params"], self.options, *EDIT_PARAMETERS) for row in rows]
-        network = self._connection.network
+        network, sealed = self._connection.network, is_sealed(self.options, *given)
         prepared = [
             await self._amendment(row["id"], row["symbol"], row["type"], row["side"], row["amount"], row["price"], own)
             for row, own in zip(rows, given, strict=True)
@@ -56,30 +59,34 @@ class Batches(Orders):
                 raise overtaken[0].error
             return []
         self._connection.require(network)
-        sent = iter(await self._amend_all(amendments, all(flag(own, "allowFarPrice") for own in given)))
+        sent = iter(await self._amend_all(amendments, all(flag(own, "allowFarPrice") for own in given), sealed))
         return [self._overtaken(each) if isinstance(each, Overtaken) else next(sent) for each in prepared]
 
     @operation
     async def cancel_orders(self, ids: list[str], symbol: str | None = None, params: Params = None) -> list[Structure]:
         """By their IDs, or by the parameter `clientOrderIds`. The rows are as short as those of `cancel_all_orders`."""
-        given = order_params(params, self.options, "clientOrderIds", "trigger", "stop")
+        given = order_params(params, self.options, "clientOrderIds", *CANCEL_PARAMETERS)
+        sealed = is_sealed(self.options, given)
         if symbol is not None:
             order_instrument_of(symbol)
         if client_ids := listed(given.get("clientOrderIds", ()), "clientOrderIds"):
             if ids is not None and listed(ids, "ids"):
                 raise ccxt.BadRequest("novation cancelOrders() takes either ids or clientOrderIds")
-            return await self._cancel_all([(None, self._client_ids.number(each)) for each in client_ids])
+            return await self._cancel_all([(None, self._client_ids.number(each)) for each in client_ids], sealed)
         numbers = [] if ids is None and "clientOrderIds" in given else listed(ids, "ids")
-        return await self._cancel_all([order_reference(each, None) for each in numbers])
+        return await self._cancel_all([order_reference(each, None) for each in numbers], sealed)
 
     @operation
     async def cancel_orders_for_symbols(self, orders: list[Structure], params: Params = None) -> list[Structure]:
         """Each dict has an `id` or a `clientOrderId`. Those are enough to find an order in any market."""
-        order_params(params, self.options, "trigger", "stop")
+        shared = order_params(params, self.options, *CANCEL_PARAMETERS)
         rows = _arguments_of(orders, None, ("id", "clientOrderId", "symbol", "params"))
-        given = [order_params(row["params"], self.options, "clientOrderId", "trigger", "stop") for row in rows]
+        given = [
+            shared | order_params(row["params"], self.options, "clientOrderId", *CANCEL_PARAMETERS) for row in rows
+        ]
+        sealed = is_sealed(self.options, *given)
         return await self._cancel_all(
-            [await self._one_order(row["id"], {**row, **own}) for row, own in zip(rows, given, strict=True)]
+            [await self._one_order(row["id"], {**row, **own}) for row, own in zip(rows, given, strict=True)], sealed
         )
 
     async def _create_all(self, requests: list[OrderRequest]) -> dict[int, Structure]:
@@ -117,7 +124,9 @@ class Batches(Orders):
             with ExitStack() as attempts:
                 for request in requests:
                     attempts.enter_context(self._unsettled.attempt(request.client_id))
-                receipt = await submit(trader, *actions, best_effort=True, allow_far_price=is_far_allowed)
+                receipt = await submit(
+                    trader, *actions, sealed=requests[0].is_sealed, best_effort=True, allow_far_price=is_far_allowed
+                )
         except Rejected as rejection:
             # The receipt has only the first order's reason. Any other order may have been refused as a repetition.
             if rejection.code == "duplicateClientId":
@@ -158,10 +167,10 @@ class Batches(Orders):
         refusal = {"code": amendment.code, "message": str(amendment.error)}
         return self._structures.refused_order(amendment.order, amendment.client_id, refusal)
 
-    async def _amend_all(self, amendments: Sequence[Amend], is_far_allowed: bool) -> list[Structure]:
+    async def _amend_all(self, amendments: Sequence[Amend], is_far_allowed: bool, sealed: bool) -> list[Structure]:
         with as_ccxt_errors(invalid=ccxt.InvalidOrder):
             receipt = await submit(
-                self._connection.trader, *amendments, best_effort=True, allow_far_price=is_far_allowed
+                self._connection.trader, *amendments, sealed=sealed, best_effort=True, allow_far_price=is_far_allowed
             )
         return [
             self._refused(receipt, index, amendment.order, None)
@@ -170,13 +179,13 @@ class Batches(Orders):
             for index, amendment in enumerate(amendments)
         ]
 
-    async def _cancel_all(self, references: Sequence[tuple[int | None, int | None]]) -> list[Structure]:
+    async def _cancel_all(self, references: Sequence[tuple[int | None, int | None]], sealed: bool) -> list[Structure]:
         if not references:
             return []
         cancels = [Cancel(order=order, client_id=client_id) for order, client_id in references]
         may_arrive = [self._unsettled.may_still_execute(client_id) for _, client_id in references]
         try:
-            receipt = await submit(self._connection.trader, *cancels, best_effort=True)
+            receipt = await submit(self._connection.trader, *cancels, sealed=sealed, best_effort=True)
         except Rejected:
             for cancel, is_unsettled in zip(cancels, may_arrive, strict=True):
                 if is_unsettled:

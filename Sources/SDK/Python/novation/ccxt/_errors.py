@@ -19,7 +19,7 @@ _CODES: dict[type[Exception], str] = {
     ccxt.BadSymbol: "unknownInstrument",
     ccxt.OrderNotFound: "unknownOrder",
     ccxt.MarketClosed: "instrumentNotOpen",
-    ccxt.OperationRejected: "stalePrice noMark limitReached protected",
+    ccxt.OperationRejected: "stalePrice noMark limitReached protected sealingUnavailable sealKeyChanged sealQueueFull",
     ccxt.OrderImmediatelyFillable: "wouldCross wouldTrigger",
     ccxt.OrderNotFillable: "cannotFill",
     ccxt.InsufficientFunds: "insufficientMargin marginCall degradedSurface",

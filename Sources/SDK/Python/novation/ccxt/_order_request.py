@@ -17,7 +17,7 @@ from ._library import ccxt
 LEVELS: tuple[str, ...] = ("triggerPrice", "stopPrice", "stopLossPrice", "takeProfitPrice")
 _TRIGGER_OPTIONS: tuple[str, ...] = ("triggerDirection", "triggerPriceType")
 _OPTIONS: tuple[str, ...] = ("clientOrderId", "postOnly", "reduceOnly", "timeInForce", "slippage", "allowFarPrice")
-ORDER_PARAMETERS: tuple[str, ...] = (*_OPTIONS, *LEVELS, *_TRIGGER_OPTIONS, *EXIT_NAMES)
+ORDER_PARAMETERS: tuple[str, ...] = (*_OPTIONS, *LEVELS, *_TRIGGER_OPTIONS, *EXIT_NAMES, "sealed")
 
 NewOrder = Place | Trigger | OneTriggersOther
 
@@ -26,8 +26,18 @@ class OrderRequest:
     """The constructor checks all that needs no node."""
 
     def __init__(
-        self, symbol: str, kind: str, side: str, amount: object, price: object, given: dict[str, Any], ids: ClientIds
+        self,
+        symbol: str,
+        kind: str,
+        side: str,
+        amount: object,
+        price: object,
+        given: dict[str, Any],
+        ids: ClientIds,
+        *,
+        sealed: bool,
     ) -> None:
+        self.is_sealed: bool = sealed
         self._params: dict[str, Any] = given
         self.symbol: str = symbol
         self.kind: str = one_of(kind, "type", "limit", "market")
@@ -50,6 +60,11 @@ class OrderRequest:
         self._exits: list[Exit] = [each for name in EXIT_NAMES if (each := Exit.read(name, self._params.get(name)))]
         if self._exits and (self._level_name or self._is_reduce_only):
             raise ccxt.InvalidOrder("novation an order with a trigger or reduceOnly takes no stopLoss or takeProfit")
+        if sealed and self._level_name and self._is_reduce_only is None:
+            raise ccxt.InvalidOrder(
+                "novation a sealed stop needs reduceOnly, because reading the position would give it away: "
+                "True closes a position, and False may open one"
+            )
 
     @property
     def needs_prices(self) -> bool:
@@ -62,11 +77,15 @@ class OrderRequest:
         # A reduce-only order is cut to its position, and so may be a trigger that has fired.
         may_be_cut = self._is_reduce_only or self._level_name is not None
         has_amount = order.quantity == amount or (may_be_cut and order.state != "waiting" and order.quantity < amount)
-        if (order.instrument, order.side) != (market["id"], self._side) or not has_amount:
+        if order.instrument != market["id"] or not has_amount:
             return False
-        if (order.origin == "trigger") != (self._level_name is not None):
-            return False
-        return self.kind == "market" or order.price == rounded_price(exchange, market["symbol"], self._price)
+        price = order.price if self.kind == "market" else rounded_price(exchange, market["symbol"], self._price)
+        is_trigger = self._level_name is not None
+        if order.origin == "sealed":
+            # The history knows only what such an order has shown by waiting, resting or trading.
+            has_kind = is_trigger or order.state != "waiting"
+            return has_kind and order.side in (None, self._side) and order.price in (None, price)
+        return (order.side, order.price, order.origin == "trigger") == (self._side, price, is_trigger)
 
     def action(self, exchange: Any, symbol: str, contract: Instrument) -> NewOrder:
         amount = rounded_amount(exchange, symbol, self._amount)

@@ -1,7 +1,8 @@
 """The unified methods that place, amend and cancel orders.
 
-Two rules hold throughout. An order that may have executed is never reported as refused. And once a transaction has a
-receipt, no later read can turn the call into an error.
+Three rules hold throughout. An order that may have executed is never reported as refused. Once a transaction has a
+receipt, no later read can turn the call into an error. And no read before a sealed transaction names its contract or
+the order that it changes, because the node would learn from that what the envelope hides (SEAL-2).
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -19,6 +20,7 @@ from .._exit_defaults import with_exit_defaults
 from .._instrument import Instrument
 from .._marks import is_combo
 from .._outcomes import Rejected
+from .._sealing import SEALED_ACTIONS_MAX
 from .._trader import Trading
 from ..models import AccountOrder, OpenOrder, WaitingTrigger
 from ._account_data import OPEN_STATES, AccountData
@@ -27,11 +29,12 @@ from ._description import BATCH_ORDERS_MAX
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
 from ._order_request import LEVELS, ORDER_PARAMETERS, NewOrder, OrderRequest
-from ._parameters import order_params
+from ._parameters import is_sealed, order_params
 from ._symbols import order_instrument_of, symbol_of
 from ._unsettled import LIFETIME_SECONDS
 
-EDIT_PARAMETERS: tuple[str, ...] = ("clientOrderId", "allowFarPrice", "trigger", "stop", *LEVELS)
+EDIT_PARAMETERS: tuple[str, ...] = ("clientOrderId", "allowFarPrice", "trigger", "stop", *LEVELS, "sealed")
+CANCEL_PARAMETERS: tuple[str, ...] = ("trigger", "stop", "sealed")
 _TOTALS_SINCE_VERSION: int = 6
 
 
@@ -102,27 +105,28 @@ class Orders(AccountData):
         protocol version 6 takes only the new remainder, so there such a fill comes on top.
         """
         given = order_params(params, self.options, *EDIT_PARAMETERS)
-        network = self._connection.network
+        network, sealed = self._connection.network, is_sealed(self.options, given)
         amendment = await self._amendment(id, symbol, type, side, amount, price, given)
         if isinstance(amendment, Overtaken):
             raise amendment.error
         self._connection.require(network)
         with as_ccxt_errors(invalid=ccxt.InvalidOrder):
             receipt = await submit(
-                self._connection.trader, amendment, allow_far_price=bool(flag(given, "allowFarPrice"))
+                self._connection.trader, amendment, sealed=sealed, allow_far_price=bool(flag(given, "allowFarPrice"))
             )
         return await self._order_after(receipt, amendment.order, None)
 
     @operation
     async def cancel_order(self, id: str | None, symbol: str | None = None, params: Params = None) -> Structure:
         """Raises `OrderNotFound` if the order is no longer open. Then `fetch_order` says whether it was filled."""
-        given = order_params(params, self.options, "clientOrderId", "trigger", "stop")
+        given = order_params(params, self.options, "clientOrderId", *CANCEL_PARAMETERS)
+        sealed = is_sealed(self.options, given)
         order, client_id = await self._one_order(id, given)
         if symbol is not None:
             order_instrument_of(symbol)
         may_arrive = self._unsettled.may_still_execute(client_id)
         try:
-            receipt = await submit(self._connection.trader, Cancel(order=order, client_id=client_id))
+            receipt = await submit(self._connection.trader, Cancel(order=order, client_id=client_id), sealed=sealed)
         except Rejected as rejection:
             if may_arrive and rejection.code == "unknownOrder":
                 await self._require_gone(client_id)
@@ -136,39 +140,47 @@ class Orders(AccountData):
         The network itself selects the resting orders of a symbol. For all else, this reads the account and cancels by
         ID, which also suits a key that may trade only some underlyings.
         """
-        given = order_params(params, self.options, "trigger", "stop")
+        given = order_params(params, self.options, *CANCEL_PARAMETERS)
+        sealed = is_sealed(self.options, given)
         if "type" in given and symbol is None:
             raise ccxt.BadRequest("novation cancelAllOrders() cannot select orders by type: give a symbol, or no type")
         wants_triggers = bool(flag(given, "trigger" if "trigger" in given else "stop"))
         trader = self._connection.trader
         name = None if symbol is None else order_instrument_of(symbol)
         if symbol is not None and not is_combo(symbol):
-            await self._listed_or_expired(symbol)
+            await self._listed_or_expired(symbol, sealed=sealed)
         if name is not None and not wants_triggers:
             await read_version(self._client)
             if not lacks_named_terms(self._client):
-                return await self._cancel_if_open(trader, [Cancel(instrument=name)])
+                return await self._cancel_if_open(trader, [Cancel(instrument=name)], sealed)
         details = (await self._account()).details
         orders: Sequence[OpenOrder | WaitingTrigger] = details.triggers if wants_triggers else details.orders
         numbers = sorted(order.id for order in orders if name in (None, order.instrument))
         cancels = [Cancel(order=number) for number in numbers]
         cancelled: list[Structure] = []
-        for start in range(0, len(cancels), BATCH_ORDERS_MAX):
-            cancelled += await self._cancel_if_open(trader, cancels[start : start + BATCH_ORDERS_MAX])
+        size = SEALED_ACTIONS_MAX if sealed else BATCH_ORDERS_MAX
+        for start in range(0, len(cancels), size):
+            cancelled += await self._cancel_if_open(trader, cancels[start : start + size], sealed)
         return cancelled
 
     @operation
     async def cancel_all_orders_after(self, timeout: int, params: Params = None) -> Structure:
-        """A dead man's switch: cancels this key's orders once it has sent nothing for `timeout` ms. 0 ends it."""
-        if "type" in order_params(params, self.options):
+        """A dead man's switch: cancels this key's orders once it has sent nothing for `timeout` ms. 0 ends it.
+
+        It says nothing about any order and cannot be sealed, so the option `sealed` does not apply to it.
+        """
+        given = order_params(params, self.options, "sealed")
+        if flag(given, "sealed"):
+            raise ccxt.NotSupported("novation cancelAllOrdersAfter() cannot be sealed")
+        if "type" in given:
             raise ccxt.BadRequest("novation cancelAllOrdersAfter() covers the orders of every type: give no type")
         seconds = None if timeout == 0 else positive(timeout, "timeout") / 1000
-        return (await submit(self._connection.trader, Lease(seconds))).document
+        return (await submit(self._connection.trader, Lease(seconds), sealed=False)).document
 
-    async def _cancel_if_open(self, trader: Trading, cancels: Sequence[Cancel]) -> list[Structure]:
+    async def _cancel_if_open(self, trader: Trading, cancels: Sequence[Cancel], sealed: bool) -> list[Structure]:
         """An order that has ended since it was read is left out of the answer. An expired contract has none."""
         try:
-            receipt = await submit(trader, *cancels, best_effort=True)
+            receipt = await submit(trader, *cancels, sealed=sealed, best_effort=True)
         except Rejected as rejection:
             if rejection.code not in ("unknownOrder", "unknownInstrument"):
                 raise
@@ -183,7 +195,8 @@ class Orders(AccountData):
         self, symbol: str, kind: str, side: str, amount: object, price: object, params: Params
     ) -> OrderRequest:
         given = order_params(params, self.options, *ORDER_PARAMETERS)
-        request = OrderRequest(symbol, kind, side, amount, price, given, self._client_ids)
+        sealed = is_sealed(self.options, given)
+        request = OrderRequest(symbol, kind, side, amount, price, given, self._client_ids, sealed=sealed)
         request.may_have_rival = self._unsettled.may_still_execute(request.client_id)
         return request
 
@@ -214,7 +227,9 @@ class Orders(AccountData):
         self._connection.require(network)
         try:
             with self._unsettled.attempt(request.client_id):
-                receipt = await submit(trader, action, allow_far_price=request.allows_far_price)
+                receipt = await submit(
+                    trader, action, sealed=request.is_sealed, allow_far_price=request.allows_far_price
+                )
         except Rejected as rejection:
             if rejection.code != "duplicateClientId":
                 raise
@@ -232,15 +247,23 @@ class Orders(AccountData):
 
     async def _actions(self, requests: Sequence[OrderRequest]) -> list[NewOrder]:
         """The answers must show whether a trigger is reduce-only, so that is decided here and not by the trader."""
-        actions = [await self._action(request) for request in requests]
+        listed: dict[str, Instrument] = {}
+        if any(request.is_sealed and request.needs_prices for request in requests):
+            listed = {contract.name: contract for contract in await finished(self._client.instruments())}
+        actions = [await self._action(request, listed) for request in requests]
         return cast(list[NewOrder], await with_exit_defaults(actions, self._client, self._connection.account))
 
-    async def _action(self, request: OrderRequest) -> NewOrder:
-        market = await self._market(request.symbol)
-        if request.needs_prices:
-            contract = await finished(self._client.instrument(market["id"]))
-        else:
+    async def _action(self, request: OrderRequest, listed: Mapping[str, Instrument]) -> NewOrder:
+        """A sealed order takes its prices from `listed`, the list of all contracts."""
+        market = await self._market(request.symbol, sealed=request.is_sealed)
+        if not request.needs_prices:
             contract = Instrument.read(market["info"])
+        elif not request.is_sealed:
+            contract = await finished(self._client.instrument(market["id"]))
+        elif market["id"] in listed:
+            contract = listed[market["id"]]
+        else:
+            raise ccxt.BadSymbol(f"novation {request.symbol} is no longer listed")
         return request.action(self, market["symbol"], contract)
 
     def _placed(self, request: OrderRequest, action: NewOrder, receipt: Receipt) -> Structure:
@@ -261,7 +284,7 @@ class Orders(AccountData):
         """The answer to a request whose client ID the `earlier` order has."""
         # A contract that has expired since is no market any more, and still must not make this a plain refusal.
         with suppress(ccxt.BadSymbol, ccxt.InvalidOrder):
-            if request.is_retry_of(earlier, self, await self._market(request.symbol)):
+            if request.is_retry_of(earlier, self, await self._market(request.symbol, sealed=request.is_sealed)):
                 return await self._flagged_if_possible(earlier)
         raise ccxt.DuplicateOrderId(
             f"novation the clientOrderId {request.client_order_id} belongs to order {earlier.id} in "
@@ -283,13 +306,18 @@ class Orders(AccountData):
             raise ccxt.ArgumentsRequired("novation editOrder() needs an amount, a price or a triggerPrice")
         reference = await self._one_order(id, given)
         await read_version(self._client)
+        # Programs pass the present price with any market order, and do not mean it as a limit.
+        limit = None if str(kind).lower() == "market" else price
         try:
+            if is_sealed(self.options, given):
+                live = await self._find_privately(*reference, symbol)
+                _check_terms(live, live if isinstance(live, WaitingTrigger) else None, kind, side, level)
+                return await self._sealed_amendment_of(live, amount, limit, level)
             order = await self._find_order(*reference, symbol)
             trigger = await self._trigger_of(order)
-            _check_amendable(order, trigger, kind, side, level)
-            # Programs pass the present price with any market order, and do not mean it as a limit.
-            is_market = str(kind).lower() == "market"
-            return await self._amendment_of(order, trigger, amount, None if is_market else price, level)
+            _check_amendable(order, trigger)
+            _check_terms(order, trigger, kind, side, level)
+            return await self._amendment_of(order, trigger, amount, limit, level)
         except ccxt.OrderNotFound as error:
             return Overtaken(*reference, "unknownOrder", error)
 
@@ -308,8 +336,7 @@ class Orders(AccountData):
         unified = (await self._market(order.instrument))["symbol"]
         total = order.quantity if amount is None else rounded_amount(self, unified, amount)
         if amount is not None and total <= order.filled:
-            message = f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
-            return Overtaken(order.id, order.client_id, "badQuantity", ccxt.InvalidOrder(message))
+            return _already_filled(order, order.filled)
         kept_price = order.price if lacks_named_terms(self._client) else None
         limit = kept_price if price is None else rounded_price(self, unified, price)
         amendment = Amend(order=order.id, price=limit, level=level)
@@ -328,11 +355,54 @@ class Orders(AccountData):
         filled = order.filled if resting.total_filled is None else resting.total_filled
         return replace(amendment, total=total - max(Decimal(0), filled - resting.filled))
 
+    async def _find_privately(
+        self, number: int | None, client_id: int | None, symbol: str | None
+    ) -> OpenOrder | WaitingTrigger:
+        """Finds an open order in the whole account, so that the node does not learn which one is meant."""
+        name = None if symbol is None else order_instrument_of(symbol)
+        may_arrive = self._unsettled.may_still_execute(client_id)
+        for order in (await self._live_orders(None)).values():
+            if order.id == number or (number is None and order.client_id == client_id):
+                if name not in (None, order.instrument):
+                    raise ccxt.BadRequest(f"novation order {order.id} is in {order.instrument}, not in {name}")
+                return order
+        if may_arrive:
+            raise self._still_unknown(client_id)
+        wanted = number if client_id is None else f"with the clientOrderId {self._client_ids.text(client_id)}"
+        raise ccxt.OrderNotFound(f"novation this account has no open order {wanted}")
+
+    async def _sealed_amendment_of(
+        self, order: OpenOrder | WaitingTrigger, amount: object, price: object, level: Decimal | None
+    ) -> Amend | Overtaken:
+        """As `_amendment_of`, from what the account says about the order."""
+        if isinstance(order, WaitingTrigger) and lacks_named_terms(self._client):
+            raise _waits(order)
+        unified = (await self._market(order.instrument, sealed=True))["symbol"]
+        kept_price = order.price if lacks_named_terms(self._client) else None
+        limit = kept_price if price is None else rounded_price(self, unified, price)
+        amendment = Amend(order=order.id, price=limit, level=level)
+        if amount is None:
+            return amendment
+        total = rounded_amount(self, unified, amount)
+        if isinstance(order, WaitingTrigger):
+            return replace(amendment, total=total)
+        filled = max(order.filled, order.total_filled or Decimal(0))
+        if total <= filled:
+            return _already_filled(order, filled)
+        if 0 < self._client._protocol_version < _TOTALS_SINCE_VERSION:
+            return replace(amendment, quantity=total - filled)
+        return replace(amendment, total=total - (filled - order.filled))
+
     async def _one_order(self, order: object, given: Mapping[str, Any]) -> tuple[int | None, int | None]:
         """As `_reference`, for a call that changes the order. An ID and a client ID must name the same one."""
         number, client_id = self._reference(order, given)
         if client_id is not None and order not in (None, ""):
-            found = await self._look_up_if_possible(client_id)
+            found: AccountOrder | OpenOrder | WaitingTrigger | None = None
+            if is_sealed(self.options, given):
+                with suppress(NovationError, ccxt.BaseError):
+                    found = await self._find_privately(None, client_id, None)
+            else:
+                found = await self._look_up_if_possible(client_id)
             if found and str(found.id) != str(order):
                 raise ccxt.BadRequest(f"novation this clientOrderId belongs to order {found.id}, and not to {order}")
         return number, client_id
@@ -366,11 +436,15 @@ class Orders(AccountData):
 
 
 async def submit(
-    trader: Trading, *actions: Action, best_effort: bool = False, allow_far_price: bool = False
+    trader: Trading, *actions: Action, sealed: bool, best_effort: bool = False, allow_far_price: bool = False
 ) -> Receipt:
+    # An envelope keeps the trader's shorter lifetime, which limits how long a node can hold it back.
+    lifetime = None if sealed else LIFETIME_SECONDS
     try:
         return await finished(
-            trader.submit(*actions, best_effort=best_effort, lifetime=LIFETIME_SECONDS, allow_far_price=allow_far_price)
+            trader.submit(
+                *actions, sealed=sealed, best_effort=best_effort, lifetime=lifetime, allow_far_price=allow_far_price
+            )
         )
     except InvalidInput as error:
         raise InvalidInput(_with_own_override(error)) from None
@@ -379,8 +453,9 @@ async def submit(
 
 
 def _with_own_override(error: NovationError) -> str:
-    """The guard's advice names the client's argument."""
-    return str(error).replace("allow_far_price=True", "the parameter allowFarPrice")
+    """The client's advice names its own arguments."""
+    text = str(error).replace("allow_far_price=True", "the parameter allowFarPrice")
+    return text.replace("the client's group_key", "options.groupKey")
 
 
 @contextmanager
@@ -425,13 +500,32 @@ def _level_in(given: Mapping[str, Any]) -> Decimal | None:
     return next(iter(levels), None)
 
 
-def _check_amendable(
-    order: AccountOrder, trigger: WaitingTrigger | None, kind: str | None, side: str | None, level: Decimal | None
-) -> None:
+def _already_filled(order: AccountOrder | OpenOrder, filled: Decimal) -> Overtaken:
+    message = f"novation order {order.id} has filled {filled}, so its amount must be more; or cancel it"
+    return Overtaken(order.id, order.client_id, "badQuantity", ccxt.InvalidOrder(message))
+
+
+def _waits(order: AccountOrder | WaitingTrigger) -> Exception:
+    error: Exception = ccxt.InvalidOrder(
+        f"novation order {order.id} waits for its trigger: cancel it, and place another"
+    )
+    return error
+
+
+def _check_amendable(order: AccountOrder, trigger: WaitingTrigger | None) -> None:
     if order.state == "waiting" and trigger is None:
-        raise ccxt.InvalidOrder(f"novation order {order.id} waits for its trigger: cancel it, and place another")
+        raise _waits(order)
     if order.state not in OPEN_STATES:
         raise ccxt.OrderNotFound(f"novation order {order.id} is not open, but {order.state}")
+
+
+def _check_terms(
+    order: AccountOrder | OpenOrder | WaitingTrigger,
+    trigger: WaitingTrigger | None,
+    kind: str | None,
+    side: str | None,
+    level: Decimal | None,
+) -> None:
     if level is not None and trigger is None:
         raise ccxt.InvalidOrder(f"novation order {order.id} has no trigger to move; edit each exit by its own ID")
     if kind is not None:

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from .._errors import advise
-from ._arguments import plain
+from ._arguments import flag, plain
 from ._library import Params, ccxt
 
 # The parameters that select a period of history. ccxt's advice on how to page is not needed, because the class knows.
@@ -52,6 +52,14 @@ def order_params(params: Params, options: Mapping[str, Any], *names: str) -> dic
                 "means nothing for the order, list it in options.ignoredParams"
             )
     return given
+
+
+def is_sealed(options: Mapping[str, Any], *orders: Mapping[str, Any]) -> bool:
+    """Whether the transaction with these orders' parameters is sealed. `sealed` overrides the option of that name."""
+    choices = {bool(flag({"sealed": options.get("sealed"), **given}, "sealed")) for given in orders}
+    if len(choices) > 1:
+        raise ccxt.BadRequest("novation a batch is one transaction, so either all its orders are sealed or none")
+    return True in choices
 
 
 def market_type(given: Mapping[str, Any]) -> str | None:

@@ -93,11 +93,18 @@ class Shared:
         if not self.markets or self._are_markets_foreign:
             await finished(self.load_markets())
 
-    async def _market(self, symbol: str) -> Structure:
-        """The listed market. The markets are loaded again if it is newer than they are."""
+    async def _market(self, symbol: str, *, sealed: bool = False) -> Structure:
+        """The listed market. The markets are loaded again if it is newer than they are.
+
+        For a `sealed` request, no read names the contract.
+        """
         name = name_of(symbol)
         await self._load_markets_once()
-        if name not in self.markets_by_id:
+        if name not in self.markets_by_id and sealed:
+            await finished(self.load_markets(True))
+            if name not in self.markets_by_id:
+                raise ccxt.BadSymbol(f"novation has no market {symbol}")
+        elif name not in self.markets_by_id:
             try:
                 await finished(self._client.instrument(name))
             except (InvalidInput, ReadError) as error:
@@ -108,11 +115,11 @@ class Shared:
         market: Structure = self.market(symbol_of(name))
         return market
 
-    async def _listed_or_expired(self, symbol: str) -> str:
+    async def _listed_or_expired(self, symbol: str, *, sealed: bool = False) -> str:
         """A contract's name, for reading its past. A mistyped symbol must not pass for one without trades."""
         name = name_of(symbol)
         try:
-            await self._market(symbol)
+            await self._market(symbol, sealed=sealed)
         except ccxt.BadSymbol:
             now = (await finished(self._client.status())).market_time
             with as_ccxt_errors(invalid=ccxt.BadSymbol):
