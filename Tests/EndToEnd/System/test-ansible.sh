@@ -135,6 +135,17 @@ print(call["name"], int(float(call["markPrice"])) // 5 * 5)')
   bid=$((price - 100))
 }
 
+# Nobody has voted on anything. Alice sells Bob's option back to him.
+fill_a_sealed_order() {
+  local receipt group_key order=(--instrument "$call" --quantity 0.1 --price "$bid")
+  on alpha
+  group_key=$(inside novation status | awk '/^group key/ { print $3 }')
+  on gateway
+  inside novation order place --side buy "${order[@]}" --key bob >>"$log"
+  receipt=$(inside novation order place --sealed --group-key "$group_key" --side sell "${order[@]}" --key alice)
+  grep -q ' 0\.1  *0  *filled ' <<<"$receipt" || refuse "no sealed trade: $receipt"
+}
+
 change_nothing() {
   local before
   before=$(each process)
@@ -340,12 +351,13 @@ pack_old_release
 say "the role passes ansible-lint, and a mistyped inventory is refused"
 check_the_sources
 mistype_the_inventory
-say "five empty hosts reach a first trade on release $old"
+say "five empty hosts reach a first trade and a sealed one on release $old"
 start_hosts
 refuse_a_damaged_release
 refuse_role_keys_on_a_host
 found_the_network
 make_a_first_trade
+fill_a_sealed_order
 say "a second run changes nothing, and no secret has left its host"
 change_nothing
 find_no_secret

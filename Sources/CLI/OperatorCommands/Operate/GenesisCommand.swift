@@ -20,7 +20,7 @@ struct GenesisCommand: ParsableCommand {
     subcommands: [Create.self, Add.self, Show.self, Check.self, GenesisInstall.self, GenesisResume.self])
 
   static func warn(about file: GenesisFile) {
-    for warning in [file.safeguardWarning, file.allowanceWarning].compactMap(\.self) {
+    for warning in [file.safeguardWarning, file.allowanceWarning, file.sealingWarning].compactMap(\.self) {
       Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
     }
   }
@@ -66,11 +66,10 @@ struct GenesisCommand: ParsableCommand {
     var insurance: MoneyArgument?
     @Option(help: ArgumentHelp("Opening capital of the house, which must be paid in.", valueName: "usd"))
     var houseCapital: MoneyArgument?
-    @Flag(help: "Enable sealed orders.") var sealing: Bool = false
-    @Option(
-      help: ArgumentHelp("With --sealing: fee for each 256 bytes of an envelope. (default: 0.01)", valueName: "usd"))
+    @Flag(inversion: .prefixedNo, exclusivity: .exclusive, help: "Accept sealed orders.") var sealing: Bool = true
+    @Option(help: ArgumentHelp("Fee for each 256 bytes of a sealed order. (default: 0.01)", valueName: "usd"))
     var sealingFee: MoneyArgument?
-    @Option(help: ArgumentHelp("With --sealing: minimum time between two batches. (default: 20ms)", valueName: "time"))
+    @Option(help: ArgumentHelp("Minimum time between two sealed batches. (default: 20ms)", valueName: "time"))
     var sealingWindow: String?
     @Flag(help: "Replace an existing file.") var force = false
 
@@ -95,7 +94,7 @@ struct GenesisCommand: ParsableCommand {
     private func sealingTerms() throws -> GenesisFile.Sealing? {
       guard sealing else {
         if sealingFee == nil, sealingWindow == nil { return nil }
-        throw ValidationError("--sealing-fee and --sealing-window need --sealing.")
+        throw ValidationError("--sealing-fee and --sealing-window cannot be used with --no-sealing.")
       }
       let fees: ClosedRange<Int64> = Parameter.sealingFeeMicros.terms.range
       if let sealingFee, !fees.contains(sealingFee.value) {

@@ -126,7 +126,7 @@ extension GenesisFile {
     facts.add("insurance fund", liquidation?.insurance.map { "\(HumanText.decimal($0)) USD" })
     facts.add("house capital", liquidation?.houseCapital.map { "\(HumanText.decimal($0)) USD" })
     if resume == nil { facts.add("protocol version", String(protocolVersion ?? 1)) }
-    if sealing != nil || parameters?["sealing"] == 1 { facts.add("sealed orders", "enabled") }
+    if enablesSealing { facts.add("sealed orders", "enabled") }
     facts.add("chain id", chainText)
     if let resume {
       facts.add("resumes from chain", resume.chain)

@@ -1,4 +1,5 @@
-// The `sealing` section of a genesis file, which is another spelling of three parameters.
+// The `sealing` section of a genesis file, which is another spelling of three parameters, and the warning for
+// a genesis without sealed orders.
 
 import Governance
 import Platform
@@ -16,6 +17,21 @@ extension GenesisFile {
       self.windowMilliseconds = windowMilliseconds
       self.fee = fee
     }
+  }
+
+  /// The command that proposes to enable sealed orders on a running network.
+  public static let sealingVote: String = "novation validator propose parameter sealing 1"
+
+  /// Whether the network accepts sealed orders from its start.
+  var enablesSealing: Bool { sealing != nil || parameters?[Parameter.sealing.name] == 1 }
+
+  /// Nil if it enables sealed orders. Also nil for a resumed chain, whose parameters come with its state.
+  public var sealingWarning: String? {
+    guard !enablesSealing, resume == nil else { return nil }
+    guard keys?.epochBlocks != 0 else { return SealingDocument.Reason.noGroupKey.explanation }
+    let condition = ProtocolRules(version: protocolVersion ?? 1).allowsSealedOrders ? "" : "from protocol version 2, "
+    return "this genesis has sealing off, so validators can read every order before it is final; "
+      + "\(condition)a quorum can enable it with `\(Self.sealingVote)`"
   }
 
   /// `parameters` together with those that `sealing` sets, by name.

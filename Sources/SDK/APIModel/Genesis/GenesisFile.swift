@@ -401,7 +401,8 @@ public struct GenesisFile: Codable, Sendable {
       throw fault("parameters", "\"\(unknown)\" is not a parameter; use one of \(names)", at: unknown)
     }
     if given[Parameter.sealing.name] == 1, keys?.epochBlocks == 0 {
-      throw fault("sealing", "sealed orders need a group key, so keys.epochBlocks must not be 0", at: "epochBlocks")
+      throw fault(
+        "sealing", "sealed orders need a group key; remove sealing, or set keys.epochBlocks above 0", at: "epochBlocks")
     }
     let values = Parameter.allCases.compactMap { parameter in
       given[parameter.name].map { ParameterValue(parameter, $0) }

@@ -233,6 +233,24 @@ extension NetworkTests {
       #expect(create("--protected --no-protected").code == 2)
     }
 
+    @Test func aNewGenesisHasSealingOrNamesTheVote() throws {
+      defer { folder.remove() }
+      let key = "58" + String(repeating: "66", count: 31)
+      let create = ["genesis", "create", folder.path("g"), "--name", "n", "--force"]
+      let roles = ["--custodian", key, "--listing-authority", key, "--validator", "a=\(key)@127.0.0.1:1"]
+      let choices: [([String], Bool)] = [([], true), (["--sealing"], true), (["--no-sealing"], false)]
+      for (options, isOn) in choices {
+        for result in [Program.run(create + roles + options), run("genesis", "check", folder.path("g"))] {
+          let namesVote = result.error.contains("`novation validator propose parameter sealing 1`")
+          #expect(result.code == 0 && namesVote != isOn, result.summary)
+        }
+        let genesis = try #require(JSON.parse(folder.read("g")))
+        #expect(genesis.keys.contains("sealing") == isOn, "\(options)")
+      }
+      let both = Program.run(create + roles + ["--sealing", "--no-sealing"])
+      #expect(both.code == 2, both.summary)
+    }
+
     @Test func aHomeIsMadeAndChecked() throws {
       defer { folder.remove() }
       let home = try makeHome()

@@ -322,12 +322,11 @@ extension NetworkTests {
           ]
             + options)
       }
-      #expect(create().code == 0 && !folder.read("g").contains("sealing"))
       for refused in [
-        create("--sealing-fee", "1"), create("--sealing", "--sealing-fee", "101"),
-        create("--sealing", "--sealing-window", "3s"), create("--sealing", "--sealing-window", "20"),
+        create("--no-sealing", "--sealing-fee", "1"), create("--no-sealing", "--sealing-window", "20ms"),
+        create("--sealing-fee", "101"), create("--sealing-window", "3s"), create("--sealing-window", "20"),
       ] { #expect(refused.code == 2 && refused.error.contains("--sealing-"), refused.summary) }
-      #expect(create("--sealing", "--sealing-fee", "0.25", "--sealing-window", "0.1s").code == 0)
+      #expect(create("--sealing-fee", "0.25", "--sealing-window", "0.1s").code == 0)
       let added = Program.run(
         ["genesis", "add", folder.path("g"), "--validator", "a", "--key", key, "--address", "127.0.0.1:1"])
       #expect(added.code == 0, added.summary)

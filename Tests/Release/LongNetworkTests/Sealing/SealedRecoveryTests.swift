@@ -47,10 +47,16 @@ extension NetworkTests {
       let alice = try Sealer(devnet, "alice", instrument: future.name)
       let early = devnet.api(0).send(try alice.order(.buy, at: 1, sealedTo: PublicKey(hex: devnet.groupKey)))
       #expect(early.code == "sealingUnavailable", early.summary)
+      let vote = "novation validator propose parameter sealing 1"
+      let doctor = ["doctor", "--config", devnet.home(0) + "/novation.toml", "--json"]
+      let before = devnet.run(doctor)
+      #expect(before.code == 0 && before.output.contains(vote), before.summary)
 
       try devnet.set("sealing", to: 1, change: 1)
       let key = try devnet.sealingKey()
       try expectFill(devnet, on: 1)
+      let after = devnet.run(doctor)
+      #expect(after.code == 0 && !after.output.contains(vote), after.summary)
 
       try devnet.set("sealing", to: 0, change: 2)
       #expect(Moment.wait { devnet.api(0).sealing["key"] == .null })

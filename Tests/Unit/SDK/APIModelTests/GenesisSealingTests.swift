@@ -54,13 +54,24 @@ import Testing
     #expect(fault(old).contains("need \"protocolVersion\": 2"))
   }
 
+  @Test func aGenesisWithoutSealingSaysWhatEnablesIt() throws {
+    #expect(try file("{}").sealingWarning == nil)
+    #expect(try file(nil, parameters: ["sealing": 1]).sealingWarning == nil)
+    var off = try file(nil)
+    #expect(off.sealingWarning?.hasSuffix("`novation validator propose parameter sealing 1`") == true)
+    off.protocolVersion = nil
+    #expect(off.sealingWarning?.contains("from protocol version 2") == true)
+    off.keys = .init(epochBlocks: 0)
+    #expect(off.sealingWarning?.hasPrefix("sealed orders need a group key") == true)
+  }
+
   @Test func aResumedChainDropsTheSection() throws {
     let former = try file("{}")
     let point = ResumePoint(
       chain: try former.genesis().chain, height: 9, block: .zero, timestamp: 0, stateRoot: .zero, groupKey: .zero,
       committee: 1)
     var resumed = try GenesisFile.resume(point, former: former, name: nil)
-    #expect(resumed.sealing == nil)
+    #expect(resumed.sealing == nil && resumed.sealingWarning == nil)
     resumed.sealing = former.sealing
     #expect(fault(resumed).contains("a resumed chain keeps the parameters"))
   }

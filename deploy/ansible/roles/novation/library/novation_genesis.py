@@ -38,8 +38,7 @@ def options_of(host: Host, terms: dict[str, Any], validators: list[str]) -> list
     options += [f"--underlying={name}" for name in terms.get("underlyings", [])]
     options += [f"--validator={line}" for line in validators]
     options.append("--protected" if terms.get("protected", True) else "--no-protected")
-    if terms.get("sealing", False):
-        options.append("--sealing")
+    options.append("--sealing" if terms.get("sealing", True) else "--no-sealing")
     if terms.get("vault", False):
         options.append("--vault")
     return options
