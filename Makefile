@@ -102,7 +102,7 @@ build: ## the optimised, fully static executable, at .build/novation
 executable: ## .build/bin/novation: the optimised executable if it is up to date, or else a quick build
 	@deploy/build.sh any
 
-lab: ## the optimised laboratory, at .build/novation-lab: simulations, attacks, special benchmarks and training
+lab: ## the optimised laboratory, at .build/novation-lab: simulations, attacks and special benchmarks
 	@deploy/build.sh release --lab
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb

@@ -90,7 +90,7 @@ area("Ordering") {
   module("CommitteeKey", uses: ["Consensus", "Ledger", "Threshold"])
   // Lanes and the observer overlay
   module("Gossip", uses: ["Sodium", "Wire"])
-  // Measures load and network conditions, and chooses timer and batch settings from them
+  // Learns which leaders are not worth waiting for
   module("Tuning", uses: ["Pricing"])
   tests("Election", "Coin", uses: ["DealtCoins", "SodiumPoints"])
   tests("CommitteeKey", "Tuning")
@@ -237,21 +237,18 @@ testFolder("Lab") {
   module("Simulator", uses: ["Audits", "HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
   // Linked networks, shards and private books with honest and dishonest actors, block by block
   module("BlockSimulator", uses: ["Audits", "Reference", "Segments"])
-  // Trains and evaluates tuning models in the simulator
-  module("Training", uses: ["Simulator"])
   // The file that places a simulated network's validators in regions
   module("Topologies", uses: ["ServiceKit", "Simulator"], .unoptimised)
   // A proxy that delays or breaks the loopback links between validators
   module("PeerProxy", uses: ["CPoll", "Primitives"])
-  // Attacks, frauds, tuning trials and special benchmarks on real processes
-  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "DealtCoins", "PeerProxy", "Training"])
-  // Simulations, special benchmarks, training, and frauds on a devnet
+  // Attacks, frauds and special benchmarks on real processes
+  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "DealtCoins"])
+  // Simulations, special benchmarks, and frauds on a devnet
   module("LabCommands", uses: ["Experiments", "OperatorCommands", "Topologies"], .unoptimised)
   // The laboratory's entry point
   module("novation-lab", uses: ["LabCommands"], .unoptimised, as: .executable)
 }
 testFolder("Unit/Lab") {
-  tests("Training", uses: ["Training"])
   tests("Experiments", uses: ["Experiments", "Topologies"])
 }
 testFolder("Support") {
@@ -324,7 +321,6 @@ testFolder("Checked/Analytics") {
 testFolder("Checked/System") { tests("LongStorage", uses: ["StorageFixtures"]) }
 testFolder("Checked/Lab") {
   tests("Reference", uses: ["FuzzTargets", "LargeHouses", "RandomMarkets"])
-  tests("LongTraining", uses: ["Training"])
 }
 testFolder("Checked/Fuzz") { tests("Fuzz", uses: ["FuzzTargets"]) }
 testFolder("Checked/Models") {

@@ -1166,10 +1166,10 @@ paths:
       operationId: getTuning
       x-listeners: [socket, readOnly]
       tags: [operation]
-      summary: "This node's timer and batch settings, and the measurements behind them"
+      summary: "Which leaders this node passes over, and the measurements behind that"
       responses:
         "200":
-          description: "The state of this node alone; validators choose independently."
+          description: "What this node measures, and hears from its peers."
           content:
             application/json:
               schema:
@@ -8500,98 +8500,74 @@ components:
           type: [integer, "null"]
     Tuning:
       type: object
-      required: [mode, warning, model, profile, features, guard, switches, guardTrips, validator]
+      required: [mode, profile, features, guard, switches, guardTrips, validator, leaders]
       properties:
         mode:
-          description: "What is in force. A node whose model cannot be used reports heuristic."
           type: string
-          enum: [heuristic, learned, online]
-        warning:
-          description: "Why the configured model is not in use."
-          type: [string, "null"]
-        model:
-          description: "Null in heuristic mode."
-          oneOf:
-            - $ref: "#/components/schemas/TuningModel"
-            - type: "null"
+          enum: [heuristic, online]
         profile:
           $ref: "#/components/schemas/TuningSettings"
         features:
-          description: "Measured in both modes. Null on an observer, and during a validator's first second. `transactions` and `bytes` are per second on the whole network, and `localTransactions` per second at this validator. `roundTrip` until a quorum has answered, its interquartile range `roundTripSpread`, `journalSync` and `delay` are in microseconds, and `verification` in nanoseconds per transaction. `reached` is a percentage of `validators`, `volatility` one of the volatility that margins assume (100 to 400), and `nullified` counts views in a thousand."
+          description: "Measured in both modes. Null on an observer, and during a validator's first second. `roundTrip` is the time until a quorum has answered an echo, in microseconds, and 0 while that is unknown. `volatility` is a percentage of the volatility that margins assume, from 100 to 400."
           type: [object, "null"]
           additionalProperties:
             type: integer
         guard:
-          description: "Null unless a guard keeps profile 0 in force."
+          description: "Null unless a guard keeps this validator from naming leaders."
           oneOf:
             - $ref: "#/components/schemas/TuningGuard"
             - type: "null"
         switches:
-          description: "Changes of the profile since the node started."
+          description: "Changes of `profile.number` since the node started."
           type: integer
         guardTrips:
-          description: "Times that a guard overruled the model since then."
+          description: "Times that a guard took over since then."
           type: integer
         validator:
           description: "False on an observer, which tunes nothing."
           type: boolean
+        leaders:
+          description: "The committee, in its order. Empty on an observer."
+          type: array
+          items:
+            $ref: "#/components/schemas/TuningLeader"
     TuningGuard:
       type: object
-      required: [reason, feature, remainingSeconds]
+      required: [reason, remainingSeconds]
       properties:
         reason:
           type: string
-          enum: [warmingUp, outOfRange, nullifiedViews]
-        feature:
-          description: "The feature that left its training range."
-          type: [string, "null"]
+          enum: [nullifiedViews, leaderKeepsUp]
         remainingSeconds:
-          type: [integer, "null"]
-    TuningModel:
+          type: integer
+    TuningLeader:
       type: object
-      required: [name, source, digest, profiles, depth, fixed]
+      required: [name, roundTripMicroseconds, slow, namedBy, passedOver]
       properties:
         name:
           type: string
-        source:
-          type: string
-          enum: [shipped, file]
-        digest:
-          description: "BLAKE2b-256 of the model's canonical text."
-          type: string
-        profiles:
+        roundTripMicroseconds:
+          description: "The median of the last sixteen echoes. 0 for this validator; null for a peer that is not connected or not measured yet."
+          type: [integer, "null"]
+        slow:
+          description: "Whether this validator finds it slow."
+          type: boolean
+        namedBy:
+          description: "Validators that ask to pass it over, this one included."
           type: integer
-        depth:
-          type: integer
-        fixed:
-          description: "One profile, without guards."
+        passedOver:
+          description: "Whether a quorum does."
           type: boolean
     TuningSettings:
       type: object
-      required: [number, timeoutPercent, timeoutMicroseconds, batchDelayMicroseconds, holdsBatches, batchBytes, pauseMicroseconds, expeditesPrices]
+      required: [number, pauseMicroseconds]
       properties:
         number:
-          description: "0 is the heuristic."
-          type: integer
-        timeoutPercent:
-          description: "Of the measured delay; null if the timeout is constant."
-          type: [integer, "null"]
-        timeoutMicroseconds:
-          description: "The constant that replaces the measured delay; otherwise null."
-          type: [integer, "null"]
-        batchDelayMicroseconds:
-          description: "Null if it follows the lane's ordering latency."
-          type: [integer, "null"]
-        holdsBatches:
-          description: "Whether a batch always waits out its delay."
-          type: boolean
-        batchBytes:
+          description: "1 while this validator names slow leaders, and otherwise 0."
           type: integer
         pauseMicroseconds:
-          description: "The minimum block interval in force: the larger of the profile's pause and `consensus.minimum_block_interval`."
+          description: "`consensus.minimum_block_interval`, or 0."
           type: integer
-        expeditesPrices:
-          type: boolean
     UnderlyingStatus:
       description: "Whether an underlying can be traded now. Its prices age here even while no block comes."
       type: object
@@ -8714,6 +8690,9 @@ components:
         attestationKey:
           description: "The key that attests deposits and payments for it; absent if there is none (ATTEST-1)."
           type: string
+        passedOver:
+          description: "True while a quorum finds it too slow to wait for its proposals, as this node hears it; otherwise absent (TUNE-11)."
+          type: boolean
     ValidatorChange:
       description: "A change of the set that is not in force yet."
       type: object

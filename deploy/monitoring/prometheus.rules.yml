@@ -57,14 +57,25 @@ groups:
           summary: "{{ $value | humanizePercentage }} of orders at {{ $labels.instance }} were final within 1 s in the last hour"
           description: "`novation reliability` shows whether this node was down or the network stalled."
       - alert: NovationViewsSkipped
-        # The fallback skips many views although no leader is at fault, and has an alert of its own.
+        # The fallback skips many views although no leader is at fault, and has an alert of its own. So has passing over,
+        # which a node of 0.6.0 does not count.
         expr: |
-          rate(novation_views_skipped_total[5m]) / rate(novation_views_entered_total[5m]) > 0.2
+          (
+            rate(novation_views_skipped_total[5m]) - rate(novation_views_passed_over_total[5m])
+            or rate(novation_views_skipped_total[5m])
+          ) / rate(novation_views_entered_total[5m]) > 0.2
           unless increase(novation_fallback_elections_total[2m]) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
           summary: "More than 20 % of views are skipped: a leader is down or slow"
+      - alert: NovationLeaderPassedOver
+        expr: max by (job, validator) (novation_tuning_passed_over) == 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.validator }} is too slow to lead, so the others pass it over"
+          description: "`novation tune status` shows its round trip. If distance explains that, silence this alert for it."
       - alert: NovationFallbackActive
         # The counter shows a fallback that starts and ends between scrapes. A syncing node sees elections of the past.
         expr: |

@@ -1,6 +1,6 @@
 // One-line bugs by name, to show that the checkers bite: a mutant that no simulated run notices is a hole in the checks.
 //
-// They exist only in the checked build, which has no executable. In every other build
+// They exist only in the checked build, which is in no package. In every other build
 // `has` is the constant `false`, and the compiler drops the mutated branch.
 
 public enum Mutant: UInt16, CaseIterable, Sendable {
@@ -72,9 +72,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case renumberedCommitteeUnknown, stalledChainNotCut
   // Joining.
   case invitedBlockNotCompared, unconfirmedLedgerUnmarked, groupKeyVouchesAlone, syncTrustsRetiredKey
-  // Tuning.
-  case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
-  case calmMarketSkipsGathering, voterSkipsGathering, leaderWaitsOutInterval
+  // Pacing, and passing over slow leaders.
+  case leaderWaitsOutInterval, leaderIgnoresBundles, leaderAwaitsBundles
+  case minorityPassesOverLeader
   // Link reports.
   case fasterLinkReportBelieved
   // Share repair.

@@ -40,10 +40,8 @@ extension Replica {
         mempool.wait(for: input.hash, ticket: ticket)
         mempool.keepCheck(input)
         addToLane(clientTransaction: bytes, hash: input.hash, isMoreComing: isMoreComing, at: now)
-        timeFinality(of: bytes, hash: input.hash, at: now)
-        return expediteIfObservation(bytes, at: now)
+        return timeFinality(of: bytes, hash: input.hash, at: now)
       } else {
-        tuner.meter.noteRefusal(bytes: bytes.count)
         tuner.finality?.noteRefusal(at: now.monotonic)
         effects.append(decline(input.hash, ticket: ticket, .backPressure))
       }
@@ -54,7 +52,7 @@ extension Replica {
 
   /// PACE-7: a client's transaction may wait for the block interval. An observation may not, or it would miss its round's block.
   mutating func addToLane(clientTransaction bytes: [UInt8], hash: Digest, isMoreComing: Bool, at now: Moment) {
-    let mayWait = lanes.sealing.interval != nil && Transaction.soleActionTag(of: bytes) != .observe
+    let mayWait = lanes.interval != nil && Transaction.soleActionTag(of: bytes) != .observe
     ordering.stepLanes(.submit(transaction: bytes, hash: hash, isMoreComing: isMoreComing, mayWait: mayWait), at: now)
   }
 

@@ -35,11 +35,6 @@ extension Replica {
     index.map { peers.links.seconds(own: Int($0), at: now, least: roundTrips(of:)) } ?? []
   }
 
-  /// The Q-th fastest round trip from this validator over the last sixteen seconds: its median and its interquartile range.
-  public func quorumRoundTrip(at now: Instant) -> (median: Instant, spread: Instant)? {
-    index.flatMap { peers.links.quorumRoundTrip(committee.quorum, own: Int($0), at: now) }
-  }
-
   /// Least round trips from a member of the committee to each one, in its order, as that member measured them; nil for itself
   /// and where nothing is known here.
   public func roundTrips(of place: Int) -> [Instant?] {

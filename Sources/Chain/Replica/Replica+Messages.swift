@@ -6,6 +6,7 @@ import Gossip
 import Primitives
 import StateSync
 import Threshold
+import Tuning
 
 extension Replica {
   mutating func receive(
@@ -39,6 +40,7 @@ extension Replica {
     case .echo(let echo): answer(echo, from: peer, at: now.monotonic, into: &effects)
     case .echoed(let sent): peers.noteEchoed(sent, by: peer, at: now.monotonic)
     case .links(let report): peers.take(report, from: peer, at: now.monotonic)
+    case .slowLeaders(let leaders): tuner.hear(leaders, from: peer, at: now.monotonic)
     case .tip(let height):
       catchUp.note(tip: height, of: Int(peer))
       laterPeers.noteTip(ofMember: peer, at: now.monotonic)

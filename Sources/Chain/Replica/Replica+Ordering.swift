@@ -3,7 +3,6 @@
 import Consensus
 import Gossip
 import Primitives
-import Tuning
 
 extension Replica {
   /// Performs or passes on the effects of the cores, in order.
@@ -61,9 +60,7 @@ extension Replica {
       effects.append(.proven(height, certificate))
     case .enteredView(let view, let certificate):
       ordering.enter(view, with: certificate, leader: committee.leader(of: view), at: now)
-      if tuner.enterView(nullifiedInARow: ordering.nullifiedInARow, f: committee.f, at: now.monotonic) {
-        ordering.apply(tuner.profile)
-      }
+      passOverSlowLeader(of: view, at: now)
       judgeCandidates(after: .anything, at: now)
     case .stateVote(let vote, let isCounted): take(stateVote: vote, isCounted: isCounted, into: &effects)
     case .needProposal: break
@@ -91,7 +88,6 @@ extension Replica {
     case .broadcast(let message): effects.append(.broadcast(bound(.lane(message))))
     case .timer(let at): ordering.wakeLanes(at: at)
     case .held(let batch, let hash):
-      tuner.meter.noteBatch(batch.transactions, isOwn: batch.lane == index)
       verify(batch, hash: hash, into: &effects)
       retryVerdicts(after: .held(batch: hash), at: now)
     case .refused(let transaction, _): refuse(transaction, into: &effects)

@@ -9,7 +9,6 @@ import Governance
 import Primitives
 import StateSync
 import Threshold
-import Tuning
 
 extension Replica {
   mutating func tellWork(at now: Moment) {
@@ -26,24 +25,23 @@ extension Replica {
     let now: Instant = moment.monotonic
     let parent: Digest = consensus.parentCandidate.flatMap { blocks.contains($0) ? $0 : nil } ?? blocks.target
     if let isDue = consensus.isHandOverBlockDue(over: parent) { return isDue ? .urgent : .none }
+    let pace: SealingPace? = sealingPace(over: parent)
+    if let end = bundleWaitEnd(over: parent, pace: pace, at: moment) { return .paused(dueAt: end) }
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }
     // PACE-6: a validator that waits for an election may be its leader, and runs no timer.
     let isLeader: Bool = consensus.leader == index || consensus.isWaitingForElection
     let cut: LaneCut? = blocks.cut(of: parent)
-    let pace: SealingPace? = sealingPace(over: parent)
     let closeTime: Instant? = pace?.closeTime(
       isLeader: isLeader, viewEntry: consensus.viewEntryTime, at: moment)
     if let closeTime, closeTime <= now { return .urgent }
     if let cut, lanes.hasWork(beyond: cut) {
       if let work = pace?.bundleWork(in: lanes, beyond: cut, isLeader: isLeader) { return work }
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else {
-        let pause: Instant = tuner.pause(at: now)
+        let pause: Instant = settings.minimumBlockInterval
         return pause > 0 && isLeader ? .transactions(pauseEnd: consensus.viewEntryTime + pause) : .urgent
       }
-      // TUNE-3: only a leader stops gathering. A voter's timer must allow for a leader with another profile.
-      if tuner.skipsGathering, isLeader || Mutant.has(.voterSkipsGathering) { return .urgent }
       return .prices(isComplete: count == committee.n && isLeader)
     }
     if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) || blocks.hasSpeculativeSealing {

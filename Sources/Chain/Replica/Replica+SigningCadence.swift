@@ -8,7 +8,6 @@ import Governance
 import Primitives
 import StateSync
 import Threshold
-import Tuning
 
 extension Replica {
   /// Under earlier versions every block is signed, and without a group key none is.
@@ -29,7 +28,7 @@ extension Replica {
     return !signsSparsely || !cut.ordersBatches(beyond: parent.cut)
       || CheckpointSchedule.isNextScheduled(parent.history)
       || certifier.cadence.isRoundDue(
-        at: height, certified: certifier.highestCertified, interval: tuner.profile.pause, now: now)
+        at: height, certified: certifier.highestCertified, interval: settings.minimumBlockInterval, now: now)
       || mayEndCommitteeOrKey(at: height)
   }
 

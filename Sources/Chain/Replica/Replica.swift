@@ -65,7 +65,7 @@ public struct Replica {
   var docket: Docket = Docket()
   var declarations: VersionDeclarations = VersionDeclarations()
   var bundles: BundleSender = BundleSender()
-  /// Chooses the timer and batch settings. It outlasts committees.
+  /// Decides which leaders are not worth waiting for.
   public internal(set) var tuner: Tuner
 
   /// The host sets this while a restart would not find the node's files. The others then do not count on it (SHARE-7).
@@ -128,7 +128,7 @@ public struct Replica {
       chain: chain, identity: identity.key, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat)
     seat = SeatCheck(settings: settings.consensus)
     keyring = CommitteeKeyring(signer: signer, keeper: secrets.kept)
-    tuner = Tuner(model: settings.tuning, minimumPause: settings.minimumBlockInterval)
+    tuner = Tuner(isLearning: settings.learnsSlowLeaders)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }
 
@@ -288,7 +288,8 @@ public struct Replica {
     successorRepair.begin(in: committee.keys)
     seat = SeatCheck(settings: settings.consensus)
     claims = FinalityClaims()
-    ordering.apply(tuner.profile)
+    tuner.begin(as: index ?? 0, quorum: committee.quorum, faults: committee.f)
+    ordering.holdBatches(forBlockInterval: settings.minimumBlockInterval)
     giveCoin(at: now)
     ordering.start(after: finalView > 0 ? blocks[blocks.finalTip.hash]?.cut : nil, at: now)
   }
@@ -302,7 +303,7 @@ public struct Replica {
     if let nonce = reads.retry(at: now.monotonic) { ask(nonce, into: &effects) }
     attendToSuccessors(at: now.monotonic, into: &effects)
     guard role.isValidator else { return attendToNeighbours(at: now.monotonic, into: &effects) }
-    tune(at: now)
+    tune(at: now, into: &effects)
     if peers.beginTipRound(at: now.monotonic) {
       effects.append(.broadcast(.tip(committed)))
       tellCertificate(into: &effects)

@@ -5,14 +5,13 @@ public import Gossip
 import Ledger
 public import Primitives
 public import StateSync
-public import Tuning
 
 public struct ReplicaSettings: Sendable {
   public var consensus = ConsensusSettings()
   public var lanes = LaneSettings()
-  /// TUNE-1: the model that chooses timer and batch settings; nil for the heuristic. It needs `measuresLinks`.
-  public var tuning: TuningModel?
-  /// PACE-7: the least pause of any profile, and zero for none.
+  /// TUNE-12: whether this validator names slow leaders, so that they can be passed over. It needs `measuresLinks`.
+  public var learnsSlowLeaders: Bool = false
+  /// PACE-7: zero for none, and at most `BlockInterval.intervalMax`.
   public var minimumBlockInterval: Instant = 0
   /// Journal bytes after which it is rewritten.
   public var journalBytesMax = 8 << 20

@@ -11,7 +11,6 @@ import Replica
 import Sodium
 import Storage
 import Threshold
-import Tuning
 
 /// One thing that was looked at.
 public struct Finding: Sendable, Codable {
@@ -97,7 +96,6 @@ public struct Doctor {
     DiskWatch.during(.init("a read of the node's files", in: doctor.diagnosis.home)) {
       doctor.examineIdentity()
       doctor.examinePaths()
-      doctor.examineTuning()
     }
     watch.note(doctor.diagnosis)
     DiskWatch.during(.init("a read of the ledger", in: doctor.ledger)) { doctor.examineStorage(progress) }
@@ -183,12 +181,6 @@ public struct Doctor {
     if let problem = node.socketProblem { add("socket", .warning, problem.cause, problem.remedy) }
   }
 
-  /// Says nothing where the heuristic is configured.
-  private mutating func examineTuning() {
-    if let model = node.tuning.model { fine("tuning", "model \(model.name)") }
-    if let warning = node.tuning.warning { add("tuning", .warning, warning, TuningSetup.advice) }
-  }
-
   private static let withheld = "Only root can read the key: run this with sudo."
 
   private mutating func examineDisk() {
@@ -251,6 +243,7 @@ public struct Doctor {
       diagnosis.findings += outlook?.findings ?? []
       try examineCertificate(store)
       try examineShares(store, head: found.head)
+      try examineSealing(store, head: found.head)
       try examineEvents(store, progress)
       return found.head
     } catch let error as StoreError where error.kind == .missing {
@@ -316,6 +309,13 @@ public struct Doctor {
       }
     }
     if let finding = try ShareAudit.certificates(in: store, head: head) { diagnosis.findings.append(finding) }
+  }
+
+  private mutating func examineSealing(_ store: LMDBStore, head: LedgerHead?) throws {
+    guard head != nil, let finding = try SealingAudit.finding(in: store, makesGroupKey: node.genesis.keys.isOn) else {
+      return
+    }
+    diagnosis.findings.append(finding)
   }
 
   private mutating func examineEvents(_ store: LMDBStore, _ progress: (String) -> Void) throws {

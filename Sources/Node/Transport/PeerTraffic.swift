@@ -39,7 +39,7 @@ public enum MessageKind: Int, CaseIterable, Sendable {
       case 1: pick(Self.consensus, second)
       case 2: pick(Self.lane, second)
       case 20: .repair
-      case 28: .echo
+      case 28, 32: .echo
       case let first?: pick(Self.node, Int(first) - 3)
       case nil: .other
       }

@@ -21,17 +21,19 @@ struct Resend: Sendable {
 
 extension Consensus {
   /// tProp of CONS-1: 2 D after there is something to order, or after the heartbeat of an idle network; at once if the
-  /// leader will not propose.
+  /// leader will not propose, or is passed over.
   var proposalDeadline: Instant { isInFallback ? fallbackDeadline(insteadOf: ordinaryDeadline) : ordinaryDeadline }
 
   private var ordinaryDeadline: Instant {
-    if leaderIsHopeless { return enteredAt }
-    // TUNE-3: no profile moves the deadline of an idle view, on which TIME-1 relies.
-    let untuned: Instant = currentDelay
-    let idle: Instant = enteredAt + settings.heartbeat + 2 * untuned
-    guard let workSince else { return idle }
-    if case .measured = proposalTimeout { return min(max(workSince, enteredAt) + 2 * untuned, idle) }
-    return min(max(workSince, enteredAt) + 2 * proposalDelay, idle)
+    if leaderIsHopeless || passedOverView == view { return enteredAt }
+    let idle: Instant = enteredAt + settings.heartbeat
+    return min(max(workSince ?? idle, enteredAt), idle) + 2 * currentDelay
+  }
+
+  /// TUNE-11: false in fallback and during a hand-over, whose arguments count on every leader's turn.
+  public var mayPassOverLeaders: Bool {
+    // Inlined, it would make the compiler copy the whole state machine.
+    @inline(never) get { !isInFallback && lastBlocks.isEmpty && lastFinal.epoch == committee.epoch }
   }
 
   /// CONS-1: the leader sent nullify itself, or was silent for `skip` views while Q others were active.

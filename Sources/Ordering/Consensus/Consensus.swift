@@ -95,8 +95,8 @@ public struct Consensus: Sendable {
   var started = false
 
   var delay: DelayEstimate
-  /// TUNE-3: the host may change it between steps.
-  public var proposalTimeout: ProposalTimeout = .measured
+  /// TUNE-11: the latest view whose leader the host does not wait for.
+  var passedOverView: View?
   var peers: [PeerState]
   var fetches: [Fetch] = []
   var certificateGap: CertificateGap?
@@ -167,6 +167,7 @@ public struct Consensus: Sendable {
     case .connected(let peer): greet(peer, now, &effects)
     case .tick: break
     case .work(let work): setWork(work, now)
+    case .passOver(let view): passedOverView = view
     case .coin(let coin): elections.use(committee.protocolRules.electsLeaders ? coin : nil)
     case .proposalContent(let view, let parent, let cut, let height, let root, let history, let plan):
       propose(

@@ -52,10 +52,7 @@ struct DelayEstimate: Sendable {
 
   /// x 1.5 for each consecutive view that did not become final, up to 8 x. Where `patience` such views have not been enough, messages
   /// may take longer than they ever did, and nobody measures that as long as proposals come too late: on to 8 x the maximum.
-  func current(nonFinalViews: UInt64) -> Instant { backedOff(base, nonFinalViews: nonFinalViews) }
-
-  /// The same back-off from another `base`.
-  func backedOff(_ base: Instant, nonFinalViews: UInt64) -> Instant {
+  func current(nonFinalViews: UInt64) -> Instant {
     var delay: Instant = base
     for _ in 0..<min(nonFinalViews, 6) { delay = delay * 3 / 2 }
     delay = min(delay, base * 8)

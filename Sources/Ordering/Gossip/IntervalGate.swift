@@ -8,15 +8,21 @@ public import Primitives
 
 /// How long clients' transactions gather in an open batch.
 public struct BlockInterval: Hashable, Sendable {
+  /// The longest that a leader waits once it holds a sealed batch. Voters' timers are running by then, and the shortest of them
+  /// allows for this much. Lanes wait out the rest of a longer interval, before they seal.
+  public static let leaderWaitMax: Instant = 5 * Duration64.millisecond
+  /// The longest interval that an operator may set.
+  public static let intervalMax: Instant = 100 * Duration64.millisecond
+
   /// The time from the entry into a view until the batch is sealed.
   let afterEntry: Instant
   /// The longest that a batch stays open, however quickly the views follow each other.
   let longest: Instant
 
-  /// Nil if the leader's own wait of `leaderWait` covers the whole `interval`.
-  public init?(_ interval: Instant, leaderWait: Instant) {
-    guard interval > leaderWait else { return nil }
-    afterEntry = interval - leaderWait
+  /// Nil if the leader's own wait covers the whole `interval`.
+  public init?(_ interval: Instant) {
+    guard interval > Self.leaderWaitMax else { return nil }
+    afterEntry = interval - Self.leaderWaitMax
     longest = interval.saturatingAdding(interval)
   }
 }
@@ -42,15 +48,18 @@ struct IntervalGate: Sendable {
 }
 
 extension Lanes {
+  /// Whether the open batch is to be sealed with its owner's first vote.
+  public func sealsWithVote(at now: Instant) -> Bool { hasOpenBatch && intervalEnd <= now }
+
   /// The earliest time at which D2 may seal the open batch; `Instant.min` if the interval does not hold it.
   var intervalEnd: Instant {
     // Under load a batch is ordered in about two views. If those take two intervals anyway, holding it would save nothing.
-    guard let interval = sealing.interval, own.mayOpenBatchWait, own.pace < interval.longest else { return .min }
+    guard let interval, own.mayOpenBatchWait, own.pace < interval.longest else { return .min }
     return own.gate.release(interval, openSince: own.openSince)
   }
 
   /// A batch of any lane was sealed or has arrived.
   mutating func noteNewBatch(at now: Instant) {
-    if let interval = sealing.interval, own.open.isEmpty { own.gate.noteBlockComing(interval, at: now) }
+    if let interval, own.open.isEmpty { own.gate.noteBlockComing(interval, at: now) }
   }
 }

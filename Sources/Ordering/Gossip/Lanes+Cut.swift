@@ -88,6 +88,16 @@ extension Lanes {
     return count
   }
 
+  /// How many lanes hold a batch beyond `cut` that passes `test`.
+  public func countLanes(beyond cut: LaneCut, holdingAny test: (LaneBatch) -> Bool) -> Int {
+    lanes.indices.count { lane in
+      let ordered = cut.sequence(of: ValidatorIndex(lane))
+      return (ordered..<max(ordered, lanes[lane].chain.tip.sequence)).contains { before in
+        lanes[lane].chain.point(at: before + 1).flatMap { lanes[lane].chain[$0.hash] }.map { test($0.batch) } ?? false
+      }
+    }
+  }
+
   /// The lane's tip for a cut, or nil if it cannot advance.
   private func nextTip(of lane: Int, after before: LaneTip?) -> LaneTip? {
     let sequence = before?.sequence ?? 0

@@ -166,7 +166,7 @@ extension Lanes {
     guard view >= self.view else { return }
     if view > self.view { wants.removeAll { $0.proposer != nil } }
     self.view = view
-    if let interval = sealing.interval { own.gate.noteViewEntered(interval, at: now) }
+    if let interval { own.gate.noteViewEntered(interval, at: now) }
     self.nullifiedInARow = max(0, nullifiedInARow)
     let doubling = min(self.nullifiedInARow, 20)
     let views = View(2) << View(doubling)

@@ -101,7 +101,7 @@ extension Lanes {
       lanes[Int(index)].hasRoom(within: settings.batchesAhead)
     else { return nil }
     if isOpenBatchFull { return now }
-    if !(isInFlight || sealing.holds) { return max(now, intervalEnd) }
+    if !isInFlight { return max(now, intervalEnd) }
     // BOUND-1: proofs advance a lane by a limited number of batches, so a lane that needs them fills the later ones.
     let isBeyondProofs: Bool = lanes[Int(index)].chain.tip.sequence >= lanes[Int(index)].provableEnd
     if view < own.eagerUntil && isBeyondProofs { return nil }
@@ -111,7 +111,7 @@ extension Lanes {
   /// D2: the time that ordering takes at present, which is longer than a view. So this timer fires only where views are slow or
   /// have stopped; otherwise `Input.seal` comes first.
   private var sealDelay: Int64 {
-    let delay: Int64 = tunedDelay(for: min(max(settings.sealDelay, own.pace), settings.sealDelayMax))
+    let delay: Int64 = min(max(settings.sealDelay, own.pace), settings.sealDelayMax)
     guard isInFallback, let index else { return delay }
     // BOUND-5: doubled for every four batches in flight, or a slow election would fill the lane with tiny ones.
     let inFlight: UInt64 = lanes[Int(index)].chain.tip.sequence.subtracting(lanes[Int(index)].ordered) ?? 0
@@ -120,7 +120,6 @@ extension Lanes {
 
   var isOpenBatchFull: Bool {
     own.openBytes >= LaneLimits.sealBytes || own.open.count >= LaneLimits.batchTransactions
-      || (own.openBytes >= sealing.bytes && hasBatchesToSpare)
   }
 
   /// Only while `sealDue` gives a time.

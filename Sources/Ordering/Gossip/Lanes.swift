@@ -89,8 +89,8 @@ public struct Lanes: Sendable {
   let settings: LaneSettings
   let rules: ProtocolRules
 
-  /// TUNE-3: the host may change it between steps.
-  public var sealing: SealingPolicy = .standard
+  /// PACE-7: nil unless clients' transactions gather for a minimum block interval. The host may change it between steps.
+  public var interval: BlockInterval?
   /// BOUND-5: whether views are elections, whose length no timer limits. The host may change it between steps.
   public var isInFallback: Bool = false
   var lanes: [Lane]

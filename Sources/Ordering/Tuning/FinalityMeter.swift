@@ -1,4 +1,4 @@
-// The cost that a validator learns from: how long its own transactions take to become final (TUNE-7 of
+// The cost that a validator learns from: how long its own transactions take to become final (TUNE-12 of
 // docs/spec/protocol/tuning.md).
 
 public import Primitives
@@ -20,7 +20,7 @@ public struct FinalityMeter: Sendable {
     if takeSample(at: now) { pending[transaction] = now }
   }
 
-  /// Without this, a profile could look fast by turning clients away.
+  /// Without this, a choice could look fast by turning clients away.
   public mutating func noteRefusal(at now: Instant) {
     if takeSample(at: now) { latencies.append(Self.failure) }
   }

@@ -1,41 +1,81 @@
-// Chooses among the profiles of a `learn` leaf from measured finality (TUNE-7 of docs/spec/protocol/tuning.md).
+// Learns from measured finality whether passing over the slow leaders helps (TUNE-12 of docs/spec/protocol/tuning.md).
 
 import Primitives
 
-/// A contextual bandit whose contexts are the leaves of a model's tree.
+/// Keeps one of two choices as the incumbent, and runs a sequential test of the other against it.
 ///
-/// A validator's finality depends on everybody's profile. If each explored at random, it would learn what is best for itself
-/// at the others' expense, from their noise. So trials follow the wall clock, and all validators try a profile together.
+/// A validator's finality depends on everybody's choice. If each explored at random, it would learn only the others' noise. So
+/// trials follow the wall clock, and all validators try a choice together.
 struct Learner: Sendable {
-  /// Long enough for the three equal choices of TUNE-5.
+  enum Choice: Sendable { case waitForAll, nameSlowLeaders }
+
+  private struct Challenger: Sendable {
+    /// The sum of its seconds' gains, in percent.
+    var score: Int64 = 0
+    var secondsLeft: Int = 12
+
+    /// One bad second is not enough to lose.
+    static let lost: Challenger = Challenger(score: -75, secondsLeft: 0)
+
+    var isUndecided: Bool { secondsLeft > 0 || score >= Learner.gainMax }
+  }
+
+  /// A round has one slot for each choice.
   private static let slot: Instant = 4 * Duration64.second
-  /// Rounds from one retest to the next. Losing profiles are then in force for less than 1 % of the time.
-  private static let retestEvery: UInt64 = 128
+  /// Rounds from one retest to the next. A loser is then in force for less than 1 % of the time.
+  private static let retestEvery: Int64 = 128
+  /// The most that one second counts, so that a stall does not replace the incumbent.
+  private static let gainMax: Int64 = 50
+  /// Taken from each second's gain, so that an equal challenger loses.
+  private static let margin: Int64 = 3
+  private static let scoreToWin: Int64 = 100
+  /// A challenger is compared only with the incumbent's latest seconds, because the load moves latency too.
+  private static let baselineSeconds: ClosedRange<Int> = 3...7
+  private static let baselineAge: Instant = 30 * Duration64.second
+  /// A validator that has had no clients for this long cannot tell whether what it has learned still holds.
+  private static let memory: Instant = 10 * Duration64.minute
 
-  /// A round has one slot for each profile of the model.
-  private let slots: UInt64
-  private var bandits: [Int: Bandit] = [:]
-  private var previous: (context: Int, profile: Int)?
+  private var incumbent: Choice = .nameSlowLeaders
+  private var challenger: Challenger = .lost
+  /// The incumbent's latest costs, oldest first.
+  private var costs: [(cost: Instant, expiry: Instant)] = []
+  private var previous: Choice?
+  private var forgetsAt: Instant = .max
 
-  init(profiles: Int) { slots = UInt64(max(profiles, 1)) }
-
-  /// Ends a second in which `profile` was in force, and returns the next choice.
-  mutating func choice(
-    in context: DecisionTree.Context, after profile: Int, cost: Instant?, wall: Timestamp, at now: Instant
-  ) -> Int {
-    var bandit = bandits[context.number] ?? Bandit(profiles: context.profiles)
+  /// Ends a second in which `choice` was in force, and returns the next one. `cost` is nil if nothing was measured.
+  mutating func choose(after choice: Choice, cost: Instant?, mayTry: Bool, wall: Timestamp, at now: Instant) -> Choice {
+    if now >= forgetsAt { self = Learner() }
     // The first second after a change has the former backlog, and other validators switch up to a second later.
-    if let cost, let previous, previous == (context.number, profile) { bandit.record(cost, of: profile, at: now) }
-    bandits[context.number] = bandit
-    previous = (context.number, profile)
-    let (round, offered) = UInt64(clamping: wall / Self.slot).quotientAndRemainder(dividingBy: slots)
-    let isTrial = bandit.wantsTrial(of: Int(offered), isRetest: round.isMultiple(of: Self.retestEvery), at: now)
-    return isTrial ? Int(offered) : bandit.incumbent
+    if let cost, choice == previous { record((1...FinalityMeter.failure).clamping(cost), of: choice, at: now) }
+    previous = choice
+    let (round, slot) = (wall / Self.slot).quotientAndRemainder(dividingBy: 2)
+    let isWanted = challenger.isUndecided || round.isMultiple(of: Self.retestEvery)
+    guard mayTry, isWanted, baseline(at: now) != nil else { return incumbent }
+    return slot == 0 ? .waitForAll : .nameSlowLeaders
   }
 
-  /// A guard has taken over from `profile`. If that was on trial, it has lost.
-  mutating func noteGuard(replacing profile: Int) {
-    if let context = previous?.context { bandits[context]?.reject(profile) }
-    previous = nil
+  private mutating func record(_ cost: Instant, of choice: Choice, at now: Instant) {
+    forgetsAt = now.saturatingAdding(Self.memory)
+    if choice == incumbent {
+      if costs.count == Self.baselineSeconds.upperBound { costs.removeFirst() }
+      return costs.append((cost, now.saturatingAdding(Self.baselineAge)))
+    }
+    guard let baseline = baseline(at: now) else { return }
+    let gain = 100 * (baseline - cost) / max(baseline, cost)
+    challenger.score += (-Self.gainMax...Self.gainMax).clamping(gain) - Self.margin
+    challenger.secondsLeft = max(challenger.secondsLeft - 1, 0)
+    if challenger.score <= Challenger.lost.score { challenger = .lost }
+    // The former incumbent gets a test of its own, which undoes a win by chance.
+    if challenger.score >= Self.scoreToWin { (incumbent, challenger, costs) = (choice, Challenger(), []) }
   }
+
+  private func baseline(at now: Instant) -> Instant? {
+    let recent = costs.filter { now < $0.expiry }.map(\.cost).sorted()
+    guard recent.count >= Self.baselineSeconds.lowerBound else { return nil }
+    return (recent[(recent.count - 1) / 2] + recent[recent.count / 2]) / 2
+  }
+}
+
+extension ClosedRange {
+  func clamping(_ value: Bound) -> Bound { Swift.min(Swift.max(value, lowerBound), upperBound) }
 }

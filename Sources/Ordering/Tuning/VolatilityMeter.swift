@@ -1,4 +1,4 @@
-// The feature v (TUNE-2 of docs/spec/protocol/tuning.md): how fast the indices have moved in the last minute, relative to what margins
+// The volatility v (TUNE-12 of docs/spec/protocol/tuning.md): how fast the indices have moved in the last minute, relative to what margins
 // assume.
 
 import Pricing

@@ -51,6 +51,8 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var operatorKey: String?
     /// The key that attests deposits and payments for it; absent if there is none (ATTEST-1).
     public var attestationKey: String?
+    /// True while a quorum finds it too slow to wait for its proposals, as this node hears it; otherwise absent (TUNE-11).
+    public var passedOver: Bool?
 
     public init(
       index: Int, name: String, publicKey: String, address: String, operatorName: String, network: String,
@@ -58,8 +60,9 @@ public struct ValidatorsDocument: Codable, Sendable {
       silentMilliseconds: Double? = nil, roundTripMilliseconds: Double? = nil, pathsMilliseconds: [Double?],
       leader: Bool, proposed: Int, votes: Int, share: Bool? = nil, shareState: String, record: Record,
       bond: String, jailed: Bool, jailedThrough: UInt64? = nil, offences: Int, operatorKey: String? = nil,
-      attestationKey: String? = nil
+      attestationKey: String? = nil, passedOver: Bool? = nil
     ) {
+      self.passedOver = passedOver
       self.index = index
       self.name = name
       self.publicKey = publicKey

@@ -140,7 +140,7 @@ struct LoadDriver: ~Copyable {
     record(result, of: flight, node: connection.node, at: now)
     guard now < window.upperBound else { return }
     switch (pacing, result) {
-    case (.open, _), (.scheduled, _): break
+    case (.open, _): break
     case (.single(let pause), _): paused.append((now + pause, connection))
     case (.closed, .busy), (.closed, .unopened): paused.append((now + Self.pauseWhenBusy, connection))
     case (.closed, _): sendNext(on: connection)
@@ -171,11 +171,7 @@ struct LoadDriver: ~Copyable {
   /// Throughput counts the replies within the window. Latency also counts later ones, which would be the slowest in a stall.
   private mutating func count(_ flight: LoadConnection.Flight, at now: Instant) {
     outcome.allActions += flight.request.actions
-    let counted: Instant = if case .scheduled = pacing { flight.since } else { now }
-    if counted >= window.lowerBound { outcome.latencies.add(now - flight.since) }
-    if case .scheduled = pacing, counted >= window.lowerBound {
-      outcome.answers.append((flight.since - started, now - flight.since))
-    }
+    if now >= window.lowerBound { outcome.latencies.add(now - flight.since) }
     guard window.contains(now) else { return }
     outcome.finals += 1
     outcome.actions += flight.request.actions

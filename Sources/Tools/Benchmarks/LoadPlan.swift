@@ -10,16 +10,13 @@ package enum Pacing: Sendable {
   /// Open loop: requests fall due at a fixed rate, whatever the answers. Latency counts from the time that a request was due,
   /// so a stalled server cannot hide its delay by holding the generator back.
   case open(perSecond: Double)
-  /// Open loop: requests fall due at these ascending times after the start. Those of the warm-up are not measured.
-  case scheduled([Instant])
   /// Closed loop with `pause` nanoseconds after each answer.
   case single(pause: Int64)
 
-  /// When the request of this number falls due, after the start; `Instant.max` if there is none. Nil in a closed loop.
+  /// When the request of this number falls due, after the start. Nil in a closed loop.
   package func due(_ number: Int) -> Instant? {
     switch self {
     case .open(let rate): Int64(Double(number) / rate * Double(Duration64.second))
-    case .scheduled(let times): number < times.count ? times[number] : .max
     case .closed, .single: nil
     }
   }
@@ -85,8 +82,6 @@ package struct LoadOutcome: Sendable {
   package var finals: Int = 0
   package var actions: Int = 0
   package var latencies: LatencySamples = LatencySamples()
-  /// Under `Pacing.scheduled`: each latency with its request's time in the schedule.
-  package var answers: [(due: Instant, latency: Instant)] = []
   var generatorCores: Double = 0
   package var processCores: [Double] = []
   /// By the threads' names, for all processes together.

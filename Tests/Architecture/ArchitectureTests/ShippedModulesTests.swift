@@ -15,7 +15,7 @@ import Testing
 
   @Test func theLaboratoryLinksTheSimulatorsAndTheModel() {
     let linked = graph.testModules(linkedInto: "novation-lab")
-    #expect(linked.isSuperset(of: ["BlockSimulator", "Experiments", "Reference", "Simulator", "Training"]))
+    #expect(linked.isSuperset(of: ["BlockSimulator", "Experiments", "Reference", "Simulator"]))
   }
 
   @Test(arguments: [#"module("Benchmarks", uses: ["#, "let shared = ["])

@@ -225,6 +225,30 @@ tests:
             exp_annotations:
               summary: "More than 20 % of views are skipped: a leader is down or slow"
 
+  - name: a distant leader of four is passed over, and later another fails
+    interval: 1m
+    input_series:
+      - { series: 'novation_views_entered_total{job="novation",instance="a"}', values: '0+60x40' }
+      - { series: 'novation_views_skipped_total{job="novation",instance="a"}', values: '0+15x20 330+30x19' }
+      - { series: 'novation_views_passed_over_total{job="novation",instance="a"}', values: '0+15x40' }
+      - { series: 'novation_tuning_passed_over{job="novation",instance="a",validator="tokyo"}', values: '1x40' }
+      - { series: 'novation_tuning_passed_over{job="novation",instance="b",validator="tokyo"}', values: '1x40' }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: NovationViewsSkipped, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: NovationLeaderPassedOver
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, validator: tokyo }
+            exp_annotations:
+              summary: "tokyo is too slow to lead, so the others pass it over"
+              description: "`novation tune status` shows its round trip. If distance explains that, silence this alert for it."
+      - eval_time: 35m
+        alertname: NovationViewsSkipped
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "More than 20 % of views are skipped: a leader is down or slow"
+
   - name: a single election, and later a long fallback that skips a quarter of the views
     interval: 1m
     input_series:

@@ -70,7 +70,7 @@ extension FuzzTarget {
       .state(.newest, [1, 2]), .getBlocks(from: 1), .blocks(Array(Traffic.recorded.finalBlocks.prefix(1))),
       .readAnswer(nonce: 1, view: 2, entry: Traffic.recorded.certificates.first), .splitCheckpoint([1, 2]),
       .links(linkReport), .allowance(GatewayAllowance(transactionsPerSecond: 5_000)), .wantCertificates,
-      .successorRepair(.status(ShareStatus(held: [.zero], isVoting: false))),
+      .successorRepair(.status(ShareStatus(held: [.zero], isVoting: false))), .slowLeaders([0, 3]),
     ] + descendantProofs.map { PeerMessage.ancestorBlocks([], $0) }
       + Traffic.recorded.consensusMessages.prefix(1).map { .bound(1, .consensus($0)) }
   }

@@ -4,12 +4,12 @@ package import ArgumentParser
 
 package struct Laboratory: AsyncParsableCommand {
   package static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "novation-lab", abstract: "Simulate, attack, measure and tune Novation networks.",
+    commandName: "novation-lab", abstract: "Simulate, attack and measure Novation networks.",
     discussion: """
       Nodes and services are started from the executable that NOVATION_EXECUTABLE names, or else from the `novation` \
       beside this one.
       """,
-    subcommands: [SimulateCommand.self, BenchCommand.self, TuneCommand.self, DevnetCommand.self])
+    subcommands: [SimulateCommand.self, BenchCommand.self, DevnetCommand.self])
 
   package init() {}
 }
@@ -20,12 +20,6 @@ struct BenchCommand: AsyncParsableCommand {
     subcommands: [
       Venue.self, Link.self, Shard.self, Private.self, Kill.self, Siege.self, Signatures.self, Stress.self, Etcd.self,
     ])
-}
-
-struct TuneCommand: AsyncParsableCommand {
-  static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "tune", abstract: "Train and evaluate learned consensus settings.",
-    subcommands: [TuneTrainCommand.self, TuneEvaluateCommand.self])
 }
 
 struct DevnetCommand: AsyncParsableCommand {

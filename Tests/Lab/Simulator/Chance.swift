@@ -6,7 +6,7 @@ package enum Purpose: UInt64 {
   case options = 1, links, network, faults, disks, load, adversaries, keys, prices, checks, seeds, storm, succession
   case clients, strangers, strained, crisis, resharing
   case mix, traders, house, version, upgrade, rollout, governance, stateSync, absences
-  case keyLoss, trial, tuning
+  case keyLoss, tuning = 30
   case sealing, sealedClients, envelopes
   case scheduler, elections, electionScripts
   case systems, systemUsers, clockErrors

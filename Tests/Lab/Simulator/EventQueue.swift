@@ -21,8 +21,6 @@ struct QueuedEvent {
     case committed
     /// `happening`
     case world
-    /// The thread `number` has finished a stretch of work.
-    case worked
   }
 
   var kind: Kind

@@ -69,7 +69,6 @@ extension Simulation {
   }
 
   private func check(_ message: PeerMessage, from host: SimulatedHost) {
-    guard !isTrial else { return }
     checker.sees(message, from: host, self)
     thresholdChecker.sees(message, from: host, self)
     if options.epochBlocks > 0 { electionChecker.sees(message, from: host, self) }
@@ -135,24 +134,15 @@ extension Simulation {
     return view
   }
 
-  /// `message` is what `bytes` encode, for scripts.
+  /// Puts a message on its link. `message` is what `bytes` encode, for scripts.
   private func carry(_ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant = 0) {
-    guard let processors else { return launch(bytes, message, from: from, to: to, after: delay) }
-    guard links[link(from, to)].isConnected else { return }
-    processors.hold(Packet(bytes: bytes, message: message, to: to, delay: delay), from: hosts[from])
-  }
-
-  /// Puts a message on its link. The messages of one write share their `jitter`; without it each draws its own.
-  func launch(
-    _ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant, jitter: Instant? = nil
-  ) {
     let place = link(from, to)
     guard links[place].isConnected, links[place].cuts == 0 else { return }
     // VER-9
     guard message.minimumVersion <= hosts[to].newestVersion else { return }
     if let isBlocked, isBlocked(from, to, message) { return }
     if heldProof?.takes(message, from: from) == true { return }
-    if options.epochBlocks > 0, !isTrial { electionChecker.sees(bytes, message, from: hosts[from], to: to) }
+    if options.epochBlocks > 0 { electionChecker.sees(bytes, message, from: hosts[from], to: to) }
     var copies = 1
     if !isHealed {
       if options.network.loss > 0, networkRandom.chance(perMille: options.network.loss) { return }
@@ -160,7 +150,7 @@ extension Simulation {
     }
     for _ in 0..<copies {
       let variation: Instant =
-        jitter ?? networkRandom.exponential(links[place].latencyMean, isExact: options.drawsExactTimes)
+        networkRandom.exponential(links[place].latencyMean, isExact: options.drawsExactTimes)
       let latency = links[place].latencyMin + links[place].lag + variation
       var at = max(now + delay + latency, links[place].cloggedUntil)
       if options.network.isOrdered {
@@ -168,8 +158,7 @@ extension Simulation {
         links[place].lastArrival = at
       }
       let event = QueuedEvent(
-        kind: .deliver, host: UInt16(to), from: hosts[from].identity, life: hosts[to].life,
-        number: processors == nil ? 0 : UInt64(message.signatureCount), bytes: bytes)
+        kind: .deliver, host: UInt16(to), from: hosts[from].identity, life: hosts[to].life, bytes: bytes)
       if scheduler?.takes(event, message, from: hosts[from], arrival: at, self) == true { continue }
       queue.push(event, at: at)
     }

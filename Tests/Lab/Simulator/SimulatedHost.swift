@@ -33,7 +33,7 @@ package struct HostClock {
 /// A client's transaction at the node it was given to.
 package struct Submission {
   let hash: Digest
-  let at: Instant
+  package let at: Instant
   /// The last place in the chain that anybody had been told of before this was sent.
   let after: Place
   let isMarker: Bool
@@ -121,7 +121,6 @@ package final class SimulatedHost {
   var gate = DurabilityGate()
   var isHurryScheduled = false
   var syncNumber: UInt64 = 0
-  var syncBegan: Instant = 0
   var failsNextSync = false
   var failsNextCommit = false
   /// Blocks cannot be read from the ledger.

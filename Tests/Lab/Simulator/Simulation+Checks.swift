@@ -12,7 +12,7 @@ extension Simulation {
   func finalized(_ block: FinalizedBlock, _ host: SimulatedHost) {
     host.clockGuard?.noteFinalBlock(at: block.header.timestamp)
     if options.load.wantsProofs { schedule(Input.proofWanted, for: host, after: 0) }
-    guard host.isHonest, !isTrial else { return }
+    guard host.isHonest else { return }
     trace.mix(block.hash.words.0 ^ block.executed.stateRoot.words.0)
     let isNew = block.header.height > checker.height
     checker.sees(block, from: host, self)
@@ -86,7 +86,6 @@ extension Simulation {
   }
 
   func acknowledged(_ ticket: UInt64, _ receipt: Receipt, isFast: Bool, _ host: SimulatedHost) {
-    orderLog?.acknowledge(ticket, at: now)
     guard let submission = host.submissions.removeValue(forKey: ticket), host.isHonest else { return }
     report.receipts += 1
     note(isFast ? .receiptFast : .receiptSlow)

@@ -34,24 +34,18 @@ extension Simulation {
     if host.isUp { write(host) }
   }
 
-  func write(_ host: SimulatedHost) {
-    if let processors { processors.requestWrite(by: host) } else { beginWrite(host) }
-  }
-
   /// One write of the journal at a time, while inputs go on.
-  func beginWrite(_ host: SimulatedHost) {
+  func write(_ host: SimulatedHost) {
     host.gate.hurry(through: host.process?.replica.journalWanted)
     guard host.journal.isIdle, let write = host.gate.beginWrite() else { return waitForCompany(host) }
     host.journal.begin(write)
     host.writing = write.replacement.map { [.consensus(.amnesiac(false))] + $0 + write.records } ?? write.records
     host.syncNumber += 1
-    host.syncBegan = now
     var latency = options.disk.syncMin + diskRandom.exponential(options.disk.syncMean, isExact: options.drawsExactTimes)
     if write.replacement != nil {
       note(.journalRewritten)
       latency *= 4
     }
-    if let processors { return processors.writeJournal(of: host, latency: latency) }
     schedule(.synced, for: host, number: host.syncNumber, after: latency)
   }
 
@@ -73,10 +67,9 @@ extension Simulation {
       return fail(host)
     }
     host.journal.complete()
-    host.process?.replica.noteSync(took: now - host.syncBegan)
-    if !isTrial { host.noteWritten(host.writing) }
+    host.noteWritten(host.writing)
     // CONS-16: most certificates are never sent.
-    for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil && !isTrial {
+    for case .consensus(.certificate(let certificate)) in host.writing where host.adversary == nil {
       checker.sees(certificate, from: host, self)
     }
     for case .consensus(.candidate(let candidate)) in host.writing { checker.learns(candidate.proposal.header) }
@@ -127,7 +120,6 @@ extension Simulation {
 
   /// Lets an effect out.
   func release(_ effect: Effect, _ host: SimulatedHost) {
-    if processors?.holds(effect, of: host) == true { return }
     switch effect {
     case .persist, .rewriteJournal, .finalized: break
     case .publish(let observers, let bytes):
@@ -145,17 +137,13 @@ extension Simulation {
     case .verify(let batch, let transactions, let rules): verify(batch, transactions, rules, host)
     case .commit(let commit):
       host.commit = commit
-      if host.isHonest, !isTrial { checker.requireFetchable(commit, of: host, self) }
+      if host.isHonest { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest { sealed?.sees(commit, of: host, self) }
-      if host.isHonest, !isTrial { changeChecker?.sees(commit, self) }
+      if host.isHonest { changeChecker?.sees(commit, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       let latency =
         options.disk.commitMin + diskRandom.exponential(options.disk.commitMean, isExact: options.drawsExactTimes)
-      if let processors {
-        processors.commit(commit, of: host, latency: latency)
-      } else {
-        schedule(.committed, for: host, after: latency)
-      }
+      schedule(.committed, for: host, after: latency)
       rollout?.interrupt(commit, at: host, self)
     case .loadBlocks(let peer, let height):
       let blocks = host.failsReads ? [] : FinalBlock.answer(from: height, store: host.store)
@@ -170,14 +158,13 @@ extension Simulation {
     case .receipt(let ticket, let receipt, let isFast): acknowledged(ticket, receipt, isFast: isFast, host)
     case .refused(let ticket, _):
       note(.submissionRefused)
-      orderLog?.refuse(ticket)
       if let refused = host.submissions.removeValue(forKey: ticket) {
         checker.sees(refused: refused.hash, by: host, self)
       }
       host.reads[ticket] = nil
     case .undecided(let ticket): host.submissions[ticket] = nil
     case .readReady(let ticket): readReady(ticket, host)
-    case .proven(let height, let certificate): if host.isHonest, !isTrial { checkProof(height, certificate, host) }
+    case .proven(let height, let certificate): if host.isHonest { checkProof(height, certificate, host) }
     case .certified(let certificate): if host.isHonest { checkCertificate(certificate, host) }
     case .keepSecrets(let secrets):
       host.secrets = secrets
@@ -227,7 +214,7 @@ extension Simulation {
   }
 
   /// The verdicts of `TransactionCheck` on a batch, computed once for all nodes.
-  func checked(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) -> [TransactionInput] {
+  private func checked(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) -> [TransactionInput] {
     if let known = verified[batch] { return known }
     let inputs: [TransactionInput] = transactions.map {
       TransactionCheck.run($0, chain: chain, scheme: options.signatures, rules: rules)
@@ -239,11 +226,7 @@ extension Simulation {
 
   private func verify(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules, _ host: SimulatedHost) {
     let inputs: [TransactionInput] = checked(batch, transactions, rules)
-    if let processors {
-      return processors.check(batch, inputs, bytes: transactions.reduce(0) { $0 + $1.count }, at: host)
-    }
     let delay = options.checkTime * Instant(transactions.count + 1)
-    host.process?.replica.noteVerification(of: transactions.count, took: delay)
     schedule(.verified(batch: batch, inputs), for: host, after: delay)
   }
 }

@@ -39,7 +39,7 @@ extension Simulation {
     var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
     settings.newestVersion = host.newestVersion
     settings.mayVote = host.mayVote
-    if let model = options.tuning?.model(of: host.number) { (settings.tuning, settings.measuresLinks) = (model, true) }
+    options.tuning?.apply(to: &settings, of: host.number)
     settings.wrapCoin = { [slot = host.coinSlot, coinMemory] in slot.take($0, memory: coinMemory) }
     stateSync?.prepare(host, &settings, &recovery)
     do throws(StoreError) {
@@ -91,7 +91,6 @@ extension Simulation {
   func step(_ host: SimulatedHost, _ input: Input) {
     guard host.isUp else { return }
     if !host.journal.isIdle { note(.stepDuringSync) }
-    if let processors { return processors.feed(input, to: host) }
     var produced: [Effect] = []
     swap(&produced, &effects)
     host.process?.replica.noteJournal(

@@ -127,7 +127,7 @@ extension Simulation {
   }
 
   /// Messages from and to a machine take so much longer.
-  func lag(_ number: Int, by delay: Instant) {
+  package func lag(_ number: Int, by delay: Instant) {
     for peer in hosts.indices where peer != number {
       links[link(number, peer)].lag = delay
       links[link(peer, number)].lag = delay

@@ -18,7 +18,6 @@ package import Replica
 import Sodium
 
 public final class Simulation {
-  /// Only a `Trial` changes them during a run.
   public internal(set) var options: SimulationOptions
   package let genesis: Genesis
   let chain: Digest
@@ -59,14 +58,9 @@ public final class Simulation {
   var heldProof: HeldProof?
   /// Set in a run that is a false chain.
   var retiredDisks: RetiredDisks?
-  /// Nil unless `options.costs` is set.
-  private(set) var processors: Processors?
   var oracle: Oracle?
   package var load: Workload
   var clients: Clients
-  /// Set by a `Trial`, which brings its own orders and prices and runs without the checkers.
-  var orderLog: OrderLog?
-  var isTrial: Bool { orderLog != nil }
   var visitors: [Visitor] = []
   /// The latest committee that anybody has come to, with names.
   var turnover: (epoch: Epoch, members: [Validator]) = (0, [])
@@ -156,7 +150,6 @@ public final class Simulation {
     }
     links = Link.all(between: hosts.map { Int($0.identity) }, options, random: random)
     visitors = Self.visitors(options, identities, hosts: hosts.count)
-    processors = options.costs.map { Processors($0, for: self) }
   }
 
   private func addHost(of validator: Int, isTwin: Bool, _ clocks: inout SeededRandom) {
@@ -221,7 +214,6 @@ public final class Simulation {
     judgeHistory()
     report.traceHash = trace.value
     report.elapsed = now
-    report.usage = processors?.usage ?? []
     report.height = checker.height
     report.certified = thresholdChecker.certified.count
     report.shares = thresholdChecker.sharesSeen
@@ -245,7 +237,6 @@ public final class Simulation {
 
   private func handle(_ event: QueuedEvent) {
     guard event.kind != .world else { return happen(event.box?.happening) }
-    if event.kind == .worked, let processors { return processors.resume(event) }
     let host = hosts[Int(event.host)]
     guard event.life == host.life else { return }
     if now < host.stalledUntil { return queue.push(event, at: host.stalledUntil) }
@@ -254,7 +245,6 @@ public final class Simulation {
     case .deliver:
       trace.mix(event.bytes)
       report.messages &+= 1
-      processors?.noteDelivery(event, at: host)
       if let adversary = host.adversary { tell(adversary, of: host, event) }
       let input: Input = .message(from: number(of: event.from, at: host), event.bytes)
       let delay: Instant = host.adversary?.intercepts(event.bytes, from: event.from, at: host, self) ?? 0
@@ -268,7 +258,7 @@ public final class Simulation {
     case .synced: if event.number == host.syncNumber { synced(host) }
     case .unhurried: hurry(host)
     case .committed: committed(host)
-    case .world, .worked: break
+    case .world: break
     }
   }
 

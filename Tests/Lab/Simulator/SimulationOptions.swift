@@ -33,12 +33,8 @@ public struct SimulationOptions: Sendable {
   public var load = LoadOptions()
   /// What the check of a transaction takes, its signature included.
   public var checkTime: Instant = 20 * Duration64.microsecond
-  /// Processor time and bandwidth. Without them work takes no time, except for `checkTime`.
-  public var costs: CostOptions?
-  /// The run's latencies are its result, as in a forecast.
-  var measuresSpeed: Bool = false
-  /// Whether arrivals, jitter and disk times have their stated means; see `SeededRandom.exponential`.
-  var drawsExactTimes: Bool { measuresSpeed || costs != nil }
+  /// Whether arrivals, jitter and disk times have their stated means, as a forecast needs; see `SeededRandom.exponential`.
+  var drawsExactTimes: Bool = false
   /// Nil: every node uses the heuristic.
   public var tuning: TuningOptions?
   /// Kinds of faults in use, and the mean pause between two of them.
@@ -213,7 +209,7 @@ extension SimulationOptions: CustomStringConvertible {
     ]
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
-      costs?.description, tuning?.description, sealing?.description, handovers?.description,
+      tuning?.description, sealing?.description, handovers?.description,
       usesAllSystems ? "clients use all systems" : nil, sharesClockErrors ? "all clocks jump together" : nil,
       electionScenario.map { "scenario \($0.rawValue)" },
       isAsynchronous ? "the scheduler delays known leaders" : nil, fallback.map { "fallback \($0 ? "on" : "off")" },

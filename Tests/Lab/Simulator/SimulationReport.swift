@@ -96,8 +96,6 @@ public struct SimulationReport: Sendable {
   /// The most blocks that a running validator executed one after the other without a share that signs.
   public var longestLockout: Height = 0
   public var fallback: FallbackReport = FallbackReport()
-  /// By host; empty unless `options.costs` is set.
-  public var usage: [HostUsage] = []
   public var largestQueue = 0
   public var largestJournal = 0
 

@@ -175,7 +175,7 @@ extension Simulation {
   func observe(_ number: Int) {
     schedule(.observe(number), after: options.load.oracleEvery)
     let host = hosts[number]
-    if number == 0, !isTrial { load.walk() }
+    if number == 0 { load.walk() }
     guard host.isUp, host.process?.replica.index != nil, !options.load.withholdingPrices.contains(number) else {
       return
     }

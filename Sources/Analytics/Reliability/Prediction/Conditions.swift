@@ -15,6 +15,8 @@ struct Conditions {
   let traffic: [ForecastInput.LaneTraffic]
   /// Validators that answer nobody. CONS-1 skips their views without waiting.
   let isSilent: [Bool]
+  /// TUNE-11: leaders whose views end at once. They still vote.
+  let passedOver: Set<Int>
   /// D at each validator, without back-off.
   let delays: [Instant]
   /// The typical length of a view that follows another at once.
@@ -31,11 +33,13 @@ struct Conditions {
     let isSilent: [Bool] = validators.map { links.count > 1 && links.reach(of: $0) == 1 }
     var pacing: ForecastInput.Pacing = input.pacing
     (pacing.heartbeat, pacing.gatherTime) = (pacing.heartbeat.bounded, pacing.gatherTime.bounded)
-    (pacing.pause, pacing.timeoutPercent) = (pacing.pause.bounded, min(max(pacing.timeoutPercent, 1), 1_000))
-    pacing.leaderWaitMax = pacing.leaderWaitMax.bounded
+    (pacing.pause, pacing.leaderWaitMax) = (pacing.pause.bounded, pacing.leaderWaitMax.bounded)
     self.links = links
     self.rules = rules
     self.isSilent = isSilent
+    // Without a quorum of others to name it, a slow leader is waited for again.
+    let others = validators.count { !isSilent[$0] && !input.passedOver.contains($0) }
+    passedOver = rules.isQuorum(others) ? input.passedOver : []
     self.pacing = pacing
     (leaders, own, local) = (input.leaders, input.own, input.local)
     traffic = validators.map { input.traffic.indices.contains($0) && !isSilent[$0] ? input.traffic[$0] : .init() }
@@ -59,7 +63,7 @@ struct Conditions {
 
   /// CONS-1: how long a validator waits for a proposal, with back-off.
   func timeout(at validator: Int, viewsWithoutFinality: Int) -> Instant {
-    let base: Instant = pacing.fixedTimeout?.bounded ?? delays[validator] * pacing.timeoutPercent / 100
+    let base: Instant = delays[validator]
     return 2 * min((0..<min(viewsWithoutFinality, 6)).reduce(base) { (delay: Instant, _) in delay * 3 / 2 }, 8 * base)
   }
 

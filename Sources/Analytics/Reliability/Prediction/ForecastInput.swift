@@ -43,11 +43,6 @@ public struct ForecastInput: Sendable {
     /// The bounds of D.
     public var delayMin: Instant = 10 * Duration64.millisecond
     public var delayMax: Instant = Duration64.second
-    /// TUNE-3: the node's profile, which stands for every validator's. The proposal timer uses `fixedTimeout`, or else a
-    /// percentage of D.
-    public var timeoutPercent: Int64 = 100
-    public var fixedTimeout: Instant?
-    public var holdsBatches: Bool = false
     /// PACE-7: the minimum block interval, and the most of it that a leader waits once it holds a batch.
     public var pause: Instant = 0
     public var leaderWaitMax: Instant = 5 * Duration64.millisecond
@@ -64,6 +59,8 @@ public struct ForecastInput: Sendable {
   public var seconds: [[[Instant?]]]
   /// The validators to which this node has no session.
   public var down: Set<Int> = []
+  /// TUNE-11: the leaders that a quorum does not wait for.
+  public var passedOver: Set<Int> = []
   public var local: LocalTimes = LocalTimes()
   public var traffic: [LaneTraffic] = []
   public var pacing: Pacing = Pacing()

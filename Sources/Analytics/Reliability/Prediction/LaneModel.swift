@@ -118,7 +118,7 @@ struct LaneModel {
 
   private func sealed(_ waiting: Waiting, _ conditions: Conditions) -> Instant {
     let followsAnother: Bool = min(order.arrived, observation.arrived, probe.arrived) < waiting.arrived
-    let waitsForTimer = followsAnother && waiting.heldUntil == nil || conditions.pacing.holdsBatches
+    let waitsForTimer = followsAnother && waiting.heldUntil == nil
     let unheld = waitsForTimer ? waiting.sealedBy : max(waiting.arrived, min(waiting.sealedBy, orderedAt))
     return max(unheld, waiting.heldUntil ?? 0)
   }

@@ -44,6 +44,7 @@ struct ViewModel {
   /// PACE-2: the parent holds transactions and cannot become final by its own votes.
   private var parentNeedsChild: Bool = false
   private var viewsWithoutFinality: Int = 0
+  private var nullifiedInARow: Int = 0
   private var random: SeededRandom
 
   /// At time zero, in a random view.
@@ -68,8 +69,9 @@ struct ViewModel {
     let leader: Int = conditions.leaders[view % conditions.leaders.count]
     view += 1
     if conditions.holdsForInterval { holdOrders(conditions) }
-    let proposed: Instant = conditions.isSilent[leader] ? never : due(at: leader, isLeader: true, conditions)
-    let ballots: [Ballot] = firstVotes(on: leader, proposed: proposed, conditions)
+    let isSkipped = conditions.isSilent[leader] || conditions.passedOver.contains(leader) && nullifiedInARow < 2
+    let proposed: Instant = isSkipped ? never : due(at: leader, isLeader: true, conditions)
+    let ballots: [Ballot] = firstVotes(on: leader, proposed: proposed, isSkipped: isSkipped, conditions)
     guard let closed: Instant = ballots.lazy.map(\.cast).filter({ $0 < never }).max() else { return nil }
     var outcome: Outcome = Outcome(closed: closed)
     // CONS-9: fewer nullify votes than this give way to the block.
@@ -78,7 +80,7 @@ struct ViewModel {
     } else {
       notarize(ballots, by: leader, proposed: proposed, conditions, &outcome)
     }
-    for voter in conditions.validators where ballots[voter].cast < never && !conditions.pacing.holdsBatches {
+    for voter in conditions.validators where ballots[voter].cast < never {
       lanes[voter].ownerVoted(at: ballots[voter].cast)
     }
     return entered.contains { $0 < never } ? outcome : nil
@@ -111,8 +113,10 @@ struct ViewModel {
     return min(max(due, entry), never)
   }
 
-  /// CONS-1, CONS-3.
-  private mutating func firstVotes(on leader: Int, proposed: Instant, _ conditions: Conditions) -> [Ballot] {
+  /// CONS-1, CONS-3. Nobody waits for a leader that `isSkipped`.
+  private mutating func firstVotes(on leader: Int, proposed: Instant, isSkipped: Bool, _ conditions: Conditions)
+    -> [Ballot]
+  {
     let links: LinkMatrix = conditions.links
     let proposing: Instant = conditions.voteTime(&random)
     var ballots: [Ballot] = []
@@ -129,7 +133,7 @@ struct ViewModel {
       // D4: a voter that lacks a batch fetches it.
       let ready: Instant = max(received, min(data, received + 2 * route(from: leader, to: voter, conditions)))
       let timeout: Instant =
-        conditions.isSilent[leader]
+        isSkipped
         ? entered[voter]
         : due(at: voter, isLeader: false, conditions)
           + conditions.timeout(at: voter, viewsWithoutFinality: viewsWithoutFinality)
@@ -166,6 +170,7 @@ struct ViewModel {
     }
     enter(conditions.validators.map { arrivals(all, at: $0, conditions)[rules.quorum - 1] }, conditions) { _, _ in 0 }
     viewsWithoutFinality += 1
+    nullifiedInARow += 1
   }
 
   /// CONS-5, CONS-7, CONS-8. A late voter's fallback counts for the notarization only.
@@ -203,7 +208,7 @@ struct ViewModel {
     let becomesFinal: Bool = rules.isQuorum(stateVotes.count { $0 < never })
     parentNeedsChild = !becomesFinal && (hasTransactions || parentNeedsChild)
     viewsWithoutFinality = becomesFinal ? 0 : viewsWithoutFinality + 1
-    parentFinal = fast
+    (parentFinal, nullifiedInARow) = (fast, 0)
     let next: Int = conditions.leaders[view % conditions.leaders.count]
     enter(notarized, conditions) { (delay: Instant, receiver: Int) in
       receiver == next ? delay / 2 : delay + min(delay, Self.relayWaitMax)

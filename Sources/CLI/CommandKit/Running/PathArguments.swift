@@ -8,7 +8,7 @@ enum PathArguments {
     "--genesis",
     "--home", "--html", "--into", "--key", "--keystore", "--like", "--link", "--model", "--moves", "--out",
     "--password-file", "--portfolios", "--socket", "--sockets", "--state",
-    "--successions", "--to", "--to-key", "--topology", "--trust", "--tuning-model", "--wallet", "--what-if",
+    "--successions", "--to", "--to-key", "--topology", "--trust", "--wallet", "--what-if",
   ]
 
   static func expanded(_ arguments: [String]) -> [String] {

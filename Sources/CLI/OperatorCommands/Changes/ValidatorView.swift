@@ -67,8 +67,19 @@ enum ValidatorView {
         .init(HumanText.short(validator.publicKey)),
       ])
     }
-    let set = facts(document).render(style: style) + "\n" + table.render(style: style) + standbys(document, style)
+    let set =
+      facts(document).render(style: style) + "\n" + table.render(style: style) + passedOver(document)
+      + standbys(document, style)
     return concentration(document, style) + set + standbyVotes(document) + ChangeListView.render(document, style)
+  }
+
+  /// TUNE-11
+  private static func passedOver(_ document: ValidatorsDocument) -> String {
+    let lines = document.validators.filter { $0.passedOver == true }.map {
+      printable("\($0.name) is passed over as a leader, because a quorum finds it slow: see `novation tune status`.")
+        + "\n"
+    }
+    return lines.isEmpty ? "" : "\n" + lines.joined()
   }
 
   /// SHARE-6.

@@ -35,7 +35,7 @@ struct DevnetCommand: AsyncParsableCommand {
   }
 
   struct Up: AsyncParsableCommand {
-    enum TuningMode: String, WordArgument { case heuristic, learned, online }
+    enum TuningMode: String, WordArgument { case heuristic, online }
 
     static let configuration = CommandConfiguration(
       commandName: "up", abstract: "Create and start a network, or start a stopped one.",
@@ -66,12 +66,8 @@ struct DevnetCommand: AsyncParsableCommand {
         "Let transactions gather this long after each block of a new network, 1ms to 100ms. (default: none)",
         valueName: "duration"))
     var minimumBlockInterval: String?
-    @Option(help: "What chooses timeouts, batching and pacing on a new network. (default: as for any node)")
+    @Option(help: "Whether a new network's validators pass over slow leaders. (default: online, as for any node)")
     var tuning: TuningMode?
-    @Option(
-      help: ArgumentHelp("Tuning model of a new network; implies --tuning learned.", valueName: "file"),
-      completion: .file())
-    var tuningModel: String?
     @Option(help: "Protocol version of a new network; an older one lets you rehearse an upgrade. (default: the newest)")
     var protocolVersion: UInt32?
     @Option(help: "Seed of the synthetic market. (default: 1)") var seed: UInt64?
@@ -126,9 +122,6 @@ struct DevnetCommand: AsyncParsableCommand {
       {
         throw ValidationError("--minimum-block-interval is \(interval), but must be a duration from 1ms to 100ms.")
       }
-      if let tuning, tuning != .learned, tuningModel != nil {
-        throw ValidationError("--tuning-model has no effect with --tuning \(tuning.rawValue).")
-      }
       if let epochBlocks, !(64...10_000_000).contains(epochBlocks) {
         throw ValidationError("--epoch-blocks is \(epochBlocks), but must be from 64 to 10000000.")
       }
@@ -172,7 +165,7 @@ struct DevnetCommand: AsyncParsableCommand {
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
         || protocolVersion != nil || heartbeat != nil || minimumBlockInterval != nil
-        || tuning != nil || tuningModel != nil
+        || tuning != nil
         || protected || vault || noSealing || noFallback || like != nil
         || sharding.conflicts(with: devnet.document.shardPlan)
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
@@ -201,9 +194,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.epochBlocks = epochBlocks
       options.heartbeat = heartbeat.flatMap(TimeSpan.parse) ?? options.heartbeat
       options.minimumBlockInterval = minimumBlockInterval.flatMap(TimeSpan.parse)
-      options.tuningModel = try tuningModel.map(TuningSetup.read)
-      let mode = tuning.flatMap { NodeConfiguration.TuningMode(rawValue: $0.rawValue) }
-      options.tuning = tuningModel == nil ? mode ?? options.tuning : .learned
+      if tuning == .heuristic { options.tuning = .heuristic }
       options.protocolVersion = protocolVersion ?? newestProtocolVersion
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments

@@ -1,4 +1,4 @@
-// `novation tune`: the learned timer and batch settings.
+// `novation tune`: which leaders the validators do not wait for.
 
 import ArgumentParser
 import Client
@@ -8,17 +8,17 @@ import Server
 
 struct TuneCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "tune", abstract: "Inspect learned consensus settings.",
+    commandName: "tune", abstract: "Inspect which leaders the validators pass over.",
     discussion: """
-      With consensus.tuning = "learned", a validator chooses its timeout, batching and pacing each second from the \
-      load, network and market volatility that it measures. With "online", it learns the best choice from its own \
-      finality. The choice affects speed, never safety.
+      Validators measure their round trips. If one is several times as slow as a quorum, the others agree not to wait \
+      for its proposals, for as long as that makes orders faster. It still votes and serves its clients. This affects \
+      speed, never safety; consensus.tuning = "heuristic" turns it off.
       """,
     subcommands: [Status.self])
 
   struct Status: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "status", abstract: "Show a node's settings in force, and the measurements behind them.")
+      commandName: "status", abstract: "Show who is passed over, and the round trips behind that.")
 
     @OptionGroup var socket: LocalSocketOption
     @OptionGroup var timeout: TimeoutOption

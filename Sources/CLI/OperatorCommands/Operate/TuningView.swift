@@ -3,80 +3,45 @@
 import Platform
 import Primitives
 import Server
-import Tuning
 
 struct TuningView {
   let report: TuningDocument
 
   func render(_ style: Style) -> String {
-    var facts: Facts = Facts()
+    var facts = Facts()
     facts.add("mode", report.mode)
-    facts.add("model", model)
-    facts.add("profile", profile)
+    let interval = report.profile.pauseMicroseconds
+    facts.add("block interval", interval == 0 ? "none" : Self.milliseconds(interval))
+    guard report.validator else { return facts.render(style: style) + "\nAn observer measures and tunes nothing.\n" }
+    let quorum = report.features?["roundTrip"] ?? 0
+    if report.leaders.count > 1 {
+      facts.add("round trip to a quorum", quorum == 0 ? "not measured yet" : Self.milliseconds(quorum))
+    }
+    facts.add("volatility", report.features?["volatility"].map { "\($0) % of what margins assume" })
     if let guardText { facts.add("guard", TextTable.Cell(guardText, .yellow)) }
-    Self.add(report.profile, to: &facts)
-    let warning: String = report.warning.map { "\n\(style(.yellow, "warning:")) \(printable($0))\n" } ?? ""
-    return facts.render(style: style) + "\n" + features(style) + warning
-  }
-
-  private var model: String? {
-    guard let model = report.model else { return nil }
-    let shape = model.fixed ? "fixed setting" : "\(model.profiles) profiles, depth \(model.depth)"
-    return "\(model.name) (\(model.source), \(shape))"
-  }
-
-  private var profile: String {
-    let number = report.profile.number
-    let switches = report.switches
-    return "\(number)" + (number == 0 ? " (heuristic)" : "")
-      + (switches > 0 ? ", after \(switches) \(switches == 1 ? "switch" : "switches")" : "")
+    return facts.render(style: style) + "\n" + leaders(style)
   }
 
   private var guardText: String? {
     guard let state = report.guard else { return nil }
-    let remaining = state.remainingSeconds.map { "; profile 0 for \($0) s more" } ?? ""
-    switch state.reason {
-    case "warmingUp": return "waiting for the first measurements"
-    case "outOfRange": return "\(state.feature ?? "a feature") left the training range" + remaining
-    case "nullifiedViews": return "several views in a row were nullified" + remaining
-    default: return state.reason + remaining
-    }
+    let cause =
+      state.reason == "nullifiedViews"
+      ? "several views in a row were nullified" : "a passed-over leader still got blocks"
+    return "\(cause), so nobody is named for \(state.remainingSeconds) s more"
   }
 
-  private static func add(_ settings: TuningDocument.Settings, to facts: inout Facts) {
-    let scaled = settings.timeoutPercent.map { "\($0) % of the measured delay" }
-    facts.add("timeout", settings.timeoutMicroseconds.map(milliseconds) ?? scaled)
-    let delay = settings.batchDelayMicroseconds.map(milliseconds) ?? "adaptive"
-    facts.add("batch delay", settings.holdsBatches ? "\(delay), always waited out" : delay)
-    facts.add("batch size", ByteSize.format(Int64(settings.batchBytes)))
-    facts.add("block interval", settings.pauseMicroseconds == 0 ? "none" : milliseconds(settings.pauseMicroseconds))
-    facts.add("prices", settings.expeditesPrices ? "expedited" : "not expedited")
-  }
-
-  private func features(_ style: Style) -> String {
-    guard let measured = report.features else {
-      return report.validator ? "Nothing is measured yet.\n" : "An observer measures and tunes nothing.\n"
+  private func leaders(_ style: Style) -> String {
+    var table = TextTable([.init("LEADER"), .init("ROUND TRIP", .right), .init("NAMED BY", .right), .init("TURNS")])
+    for leader in report.leaders {
+      let roundTrip = leader.roundTripMicroseconds.map { $0 == 0 ? "self" : Self.milliseconds($0) }
+      let turns =
+        leader.passedOver
+        ? TextTable.Cell("passed over", .yellow)
+        : TextTable.Cell(leader.slow ? "waited for, though slow" : "waited for")
+      table.add([.init(leader.name), .init(roundTrip ?? ""), "\(leader.namedBy)", turns])
     }
-    var table: TextTable = TextTable([.init("FEATURE"), .init("VALUE", .right), .init("UNIT")])
-    for feature in Feature.allCases {
-      guard let value = measured[feature.rawValue] else { continue }
-      table.add([.init(feature.rawValue), .init(HumanText.count(value)), .init(Self.unit(of: feature))])
-    }
-    return table.render(style: style)
-  }
-
-  /// The units of a model's thresholds.
-  private static func unit(of feature: Feature) -> String {
-    switch feature {
-    case .transactions, .bytes: "a second, on the whole network"
-    case .localTransactions: "a second, at this validator"
-    case .roundTrip, .roundTripSpread, .journalSync, .delay: "microseconds"
-    case .verification: "nanoseconds a transaction"
-    case .reached: "% of the validators"
-    case .validators: "in the committee"
-    case .volatility: "% of what margins assume; at least 100"
-    case .nullified: "views in 1,000"
-    }
+    let reason = "\nA leader is passed over while a quorum finds its round trip several times that of a quorum.\n"
+    return table.render(style: style) + (report.leaders.contains(where: \.passedOver) ? reason : "")
   }
 
   private static func milliseconds(_ microseconds: Int64) -> String {

@@ -17,7 +17,7 @@ extension PeerMessage {
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.
   static func isOfCommittee(_ kind: UInt8) -> Bool {
-    [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20, 28, 29, 31].contains(kind)
+    [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20, 28, 29, 31, 32].contains(kind)
   }
 
   /// OBS-2: what an observer listens to. It takes no part in agreement or lanes.
@@ -26,7 +26,7 @@ extension PeerMessage {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:
       true
     case .allowance, .successorRepair, .getBlocks: true
-    case .repair, .links, .wantCertificates: false
+    case .repair, .links, .slowLeaders, .wantCertificates: false
     case .consensus, .lane, .readProbe, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false
     }

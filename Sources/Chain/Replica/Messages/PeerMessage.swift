@@ -1,6 +1,7 @@
 // What two nodes say to each other inside their encrypted session: the messages of the cores, and those of reads and
 // catch-up that only a whole node can answer.
 
+import Clearing
 public import Consensus
 public import Execution
 public import Gossip
@@ -50,6 +51,8 @@ public enum PeerMessage: Sendable {
   case echoed(Instant)
   /// RTT-2: follows each echo, for peers that run version 2.
   case links(LinkReport)
+  /// TUNE-10: the leaders that the sender wants to pass over. An empty list withdraws its former one.
+  case slowLeaders([ValidatorIndex])
   /// REKEY-3: the latest replacements of the group key, oldest first, sent before a checkpoint.
   case successions([KeySuccession])
   /// Which shares of the group key the sender holds, and the repair of a lost one.
@@ -122,7 +125,7 @@ extension PeerMessage {
     case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks,
       .share, .transaction, .overlay, .echo, .getState, .state:
       .none
-    case .repair, .successorRepair, .links: .none
+    case .repair, .successorRepair, .links, .slowLeaders: .none
     case .ancestorBlocks: .votes
     case .splitCheckpoint, .allowance, .wantCertificates: .none
     case .echoed: .unhurried
@@ -147,6 +150,7 @@ extension PeerMessage {
     case .ancestorBlocks, .splitCheckpoint: 2
     case .allowance: 3
     case .wantCertificates: 5
+    case .slowLeaders: 7
     case .successorRepair: RepairMessage.minimumVersionOfSuccessors
     case .bound(_, let message): message.minimumVersion
     }
@@ -228,6 +232,10 @@ extension PeerMessage: WireCodable {
     case .links(let report):
       writer.write(UInt8(28))
       writer.write(report)
+    case .slowLeaders(let leaders):
+      writer.write(UInt8(32))
+      writer.write(UInt32(truncatingIfNeeded: leaders.count))
+      for leader in leaders { writer.write(leader) }
     case .repair(let message):
       writer.write(UInt8(20))
       writer.write(message)
@@ -262,7 +270,7 @@ extension PeerMessage: WireCodable {
   /// Whether it means something only to the committee that it was said in: it counts members by their places.
   var isOfCommittee: Bool {
     switch self {
-    case .consensus, .lane, .nonces, .share, .repair, .echo, .links: true
+    case .consensus, .lane, .nonces, .share, .repair, .echo, .links, .slowLeaders: true
     case .successions: false
     case .ancestorBlocks, .splitCheckpoint, .allowance, .wantCertificates, .successorRepair: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
@@ -339,6 +347,11 @@ extension PeerMessage: WireCodable {
     case 28:
       try reader.require(version: 2)
       return .links(try LinkReport(from: &reader))
+    case 32:
+      try reader.require(version: 7)
+      var leaders: [ValidatorIndex] = []
+      for _ in 0..<(try reader.readCount(limit: Limits.maxValidators)) { leaders.append(try reader.read()) }
+      return .slowLeaders(leaders)
     default: return nil
     }
   }

@@ -3,7 +3,6 @@
 import Clearing
 import Gossip
 import Primitives
-import Tuning
 
 struct BlockPacer: Sendable {
   /// What is waiting for a block.
@@ -19,7 +18,7 @@ struct BlockPacer: Sendable {
     case progress
     /// PACE-7: transactions at a leader that lets more of them gather until `pauseEnd`, as far as the voters' timers allow.
     case transactions(pauseEnd: Instant)
-    /// PACE-4: queued envelopes, which are not due before `dueAt`.
+    /// Work that is not due before `dueAt`: queued envelopes (PACE-4), a signature (PACE-9), or whatever waits for bundles (PACE-11).
     case paused(dueAt: Instant)
     /// A transaction of a client, a key generation message, a read or a hand-over.
     case urgent
@@ -67,7 +66,7 @@ struct BlockPacer: Sendable {
     }
     if case .paused(let end) = work { (dueAt, isDue) = (end, now >= end) }
     if case .transactions(let pauseEnd) = work {
-      let limit = leaderWaitEnd ?? now.saturatingAdding(Profile.leaderWaitMax)
+      let limit = leaderWaitEnd ?? now.saturatingAdding(BlockInterval.leaderWaitMax)
       leaderWaitEnd = limit
       let end = Mutant.has(.leaderWaitsOutInterval) ? pauseEnd : min(pauseEnd, limit)
       (dueAt, isDue) = (end, now >= end)

@@ -5,7 +5,6 @@ import Execution
 public import Gossip
 import Ledger
 import Primitives
-import Tuning
 
 /// Steps consensus and lanes, keeps them consistent with each other, and queues their effects for the replica.
 @usableFromInline struct Ordering {
@@ -94,18 +93,8 @@ import Tuning
       .enteredView(view, leader: leader, nullifiedInARow: nullifiedInARow, delay: consensus.currentDelay), at: now)
   }
 
-  /// TUNE-3: timers that are already set follow from the next step on.
-  mutating func apply(_ profile: Profile) {
-    consensus.proposalTimeout =
-      switch profile.timeout {
-      case .scaled(percent: 100): .measured
-      case .scaled(let percent): .scaled(percent: percent)
-      case .fixed(let time): .fixed(time)
-      }
-    lanes.sealing = SealingPolicy(
-      delay: profile.batchDelay, bytes: profile.batchBytes, holds: profile.holdsBatches,
-      interval: BlockInterval(profile.pause, leaderWait: Profile.leaderWaitMax))
-  }
+  /// PACE-7: lets clients' transactions gather in the own lane.
+  mutating func holdBatches(forBlockInterval interval: Instant) { lanes.interval = BlockInterval(interval) }
 
   // MARK: Effects and timers
 

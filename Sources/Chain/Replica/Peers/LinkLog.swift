@@ -15,8 +15,6 @@ struct LinkLog: Sendable {
   private static let patience: Instant = Duration64.second
   /// RTT-3: a peer's echo stands for one of this node's if they left at most this far apart.
   private static let alignment: Instant = 2_500 * Duration64.millisecond
-  /// What an unanswered echo counts as in `quorumRoundTrip`.
-  private static let longestRoundTrip: Instant = 8 * Duration64.second
 
   /// Oldest first, with the echo that is still waiting.
   private var own: [Sample] = []
@@ -106,17 +104,6 @@ struct LinkLog: Sendable {
         validators.map { (to: Int) in from == to ? 0 : Self.slower(rows[from][to], rows[to][from]) }
       }
     }
-  }
-
-  /// The median and the interquartile range, over the latest echoes, of the time until `quorum` validators had answered. This
-  /// node counts as answering at once.
-  func quorumRoundTrip(_ quorum: Int, own index: Int, at now: Instant) -> (median: Instant, spread: Instant)? {
-    let times: [Instant] = judged(at: now).compactMap { (sample: Sample) in
-      let known: [Instant] = sample.roundTrips.indices.compactMap { $0 == index ? 0 : Self.time(sample.roundTrips[$0]) }
-      return known.count >= quorum ? min(known.sorted()[quorum - 1], Self.longestRoundTrip) : nil
-    }.sorted()
-    guard !times.isEmpty else { return nil }
-    return (times[times.count / 2], times[times.count * 3 / 4] - times[times.count / 4])
   }
 
   private func nearest(of peer: Int, to sent: Instant) -> Sample? {

@@ -1,5 +1,5 @@
 // How long the way to each other validator and back takes, as this node measures it: what it says of them once an epoch (rule
-// H4 of docs/spec/protocol/validators.md). It changes no vote and no timer.
+// H4 of docs/spec/protocol/validators.md). It also decides whom this node finds too slow to lead (TUNE-9).
 //
 // Each second a node asks every other one for an echo, which leaves when all is durable that the other one has promised
 // before: so a slow network, a slow processor and a slow disk count alike. Nobody but the two takes part. That is why this
@@ -84,7 +84,10 @@ struct RoundTrips: Sendable {
     paths.map { UInt32(clamping: ($0.times.min() ?? 0) / Duration64.microsecond) }
   }
 
-  /// The same as another member says it.
+  /// By place in the committee; nil where there are few answers.
+  var medians: [Instant?] { paths.map(\.median) }
+
+  /// `measured`, as another member says it.
   func measured(by peer: Int) -> [UInt32] { paths.indices.contains(peer) ? paths[peer].measured : [] }
 
   /// Whether to answer a question; a peer that asks too often is not answered.
@@ -107,7 +110,7 @@ struct RoundTrips: Sendable {
 
   /// Whose answers take, half of them, longer than `floor` and than ten times what is usual; ascending.
   func late(above floor: Instant) -> [ValidatorIndex] {
-    let medians = paths.map(\.median)
+    let medians = medians
     let known = medians.compactMap { $0 }.sorted()
     // Else it is this node that is apart. The lower one of two in the middle: f quick liars do not make others look slow.
     guard known.count * 2 >= paths.count - 1, let usual = known.dropLast(known.count / 2).last else { return [] }

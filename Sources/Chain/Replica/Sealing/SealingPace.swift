@@ -1,4 +1,4 @@
-// The blocks that sealed orders need on a network with nothing else to order (PACE-4 and PACE-5 of docs/spec/protocol/blocks.md).
+// The blocks that sealed orders need, and when they are due (PACE-4, PACE-5 and PACE-11 of docs/spec/protocol/blocks.md).
 
 import CommitteeKey
 import Consensus
@@ -10,6 +10,9 @@ import Threshold
 
 /// The state after the next block's parent, as far as it bears on when that block is due.
 struct SealingPace {
+  /// PACE-11: bundles that have not come after this long are not about to.
+  private static let freshLockAge: Timestamp = Duration64.second
+
   let status: SealingStatus
   /// The parent's timestamp.
   let parentTime: Timestamp
@@ -27,10 +30,17 @@ struct SealingPace {
   /// PACE-5: nil unless the unordered batches hold nothing but bundles for the locked batch.
   func bundleWork(in lanes: borrowing Lanes, beyond cut: LaneCut, isLeader: Bool) -> BlockPacer.Work? {
     guard let height = status.batch?.lock.height else { return nil }
-    let count: Int? = lanes.countLanes(beyond: cut) { batch in
-      batch.transactions.allSatisfy { BundleEntry.isOne($0, forBatchClosedAt: height) }
-    }
+    let count: Int? = lanes.countLanes(
+      beyond: cut, holdingOnly: { $0.transactions.allSatisfy { BundleEntry.isOne($0, forBatchClosedAt: height) } })
     return count.map { .bundles(isComplete: isLeader && $0 >= status.bundlesMissing) }
+  }
+
+  /// PACE-11: whether a batch is locked, a block of the unordered batches would not open it, and more bundles may be on their way.
+  func expectsBundles(in lanes: borrowing Lanes, beyond cut: LaneCut, at wall: Timestamp) -> Bool {
+    guard let lock = status.batch?.lock, (wall.subtracting(lock.time) ?? .max) < Self.freshLockAge else { return false }
+    let unordered = lanes.countLanes(
+      beyond: cut, holdingAny: { $0.transactions.contains { BundleEntry.isOne($0, forBatchClosedAt: lock.height) } })
+    return unordered < status.bundlesMissing
   }
 
   /// PACE-3: whether only a number of blocks is missing, either until a hand-over that keeps the queue from closing, or from

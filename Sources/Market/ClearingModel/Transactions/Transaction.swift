@@ -111,13 +111,14 @@ extension Transaction: WireCodable {
     signature = try reader.readSignature()
   }
 
-  /// The tag of an encoded transaction's only action, read without decoding; nil if it has several, or a client id.
+  /// The tag of an encoded transaction's only action, read without decoding; nil if it has several.
   public static func soleActionTag(of bytes: [UInt8]) -> ActionTag? {
-    // The version, three keys, the nonce and the expiry come first. Then: no client id, the mode, a count of one, the tag.
-    let start: Int = 1 + 3 * 32 + 2 * 8
-    guard bytes.count > start + 6, bytes[start] == 0, bytes[(start + 2)..<(start + 6)].elementsEqual([1, 0, 0, 0])
-    else { return nil }
-    return ActionTag(rawValue: bytes[start + 6])
+    // The version, three keys, the nonce and the expiry come first. Then: the optional client id, the mode, the count, the tag.
+    let clientFlag: Int = 1 + 3 * 32 + 2 * 8
+    guard bytes.count > clientFlag else { return nil }
+    let count: Int = clientFlag + (bytes[clientFlag] == 0 ? 2 : 10)
+    guard bytes.count > count + 4, bytes[count..<(count + 4)].elementsEqual([1, 0, 0, 0]) else { return nil }
+    return ActionTag(rawValue: bytes[count + 4])
   }
 }
 

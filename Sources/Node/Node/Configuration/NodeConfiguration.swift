@@ -1,10 +1,10 @@
 // What an operator may choose about one node: the values of its configuration file with their defaults. What every node
 // of a network must agree on stands in the genesis, never here.
 
+import Gossip
 public import Platform
 import Primitives
 public import ServiceKit
-import Tuning
 
 /// One node's configuration. Paths are absolute after loading; durations are nanoseconds, sizes bytes.
 public struct NodeConfiguration: Sendable, Equatable {
@@ -16,7 +16,7 @@ public struct NodeConfiguration: Sendable, Equatable {
   public enum OnDamage: String, Sendable, CaseIterable { case resync, stop }
   /// Who says that a validator that was put on standby is ready again: the node, or its operator.
   public enum Rejoin: String, Sendable, CaseIterable { case automatic, manual }
-  /// What chooses timeouts, batching and pacing (docs/spec/protocol/tuning.md).
+  /// Whether a validator names slow leaders (docs/spec/protocol/tuning.md). Stored files may say `learned`, which means `online`.
   public enum TuningMode: String, Sendable, CaseIterable { case heuristic, learned, online }
 
   public struct Node: Sendable, Equatable {
@@ -60,15 +60,15 @@ public struct NodeConfiguration: Sendable, Equatable {
   }
 
   public struct Consensus: Sendable, Equatable {
-    public static let minimumBlockIntervals: ClosedRange<Int64> = Duration64.millisecond...Profile.pauses.upperBound
+    public static let minimumBlockIntervals: ClosedRange<Int64> = Duration64.millisecond...BlockInterval.intervalMax
 
     public var heartbeat: Int64 = Duration64.second
     /// Nil makes a block as soon as there is a transaction.
     public var minimumBlockInterval: Int64?
     public var minimumDelay: Int64 = 10 * Duration64.millisecond
     public var maximumDelay: Int64 = Duration64.second
-    public var tuning: TuningMode = .heuristic
-    /// A path; empty for the shipped model.
+    public var tuning: TuningMode = .online
+    /// Stored files may have it. It has no effect.
     public var tuningModel: String = ""
   }
 

@@ -123,13 +123,11 @@ extension Setting<NodeConfiguration> {
         "Upper bound on the estimated network delay."),
       setting(
         "consensus", "tuning", .choice(\.consensus.tuning),
-        "\"learned\" lets a model choose timeouts, batching and pacing from the measured load, network and volatility.",
-        "\"online\" learns them from this validator's own finality while it runs.",
-        "Validators need not agree on this. `novation tune status` shows the settings in force."
+        "\"online\" lets the validators agree not to wait for a leader that is much slower than a quorum; so does",
+        "\"learned\". With \"heuristic\" this validator waits for every leader. `novation tune status` shows the result."
       ).commentedByDefault,
       setting(
-        "consensus", "tuning_model", .optionalPath(\.consensus.tuningModel),
-        "Model file for \"learned\"; \"\" for the shipped model. If it cannot be used, the node warns and uses the heuristic."
+        "consensus", "tuning_model", .optionalPath(\.consensus.tuningModel), "Obsolete, and without effect."
       ).commentedByDefault,
       setting(
         "ledger", "map_size", .size(\.ledger.mapSize, 16 << 20...NodeConfiguration.Ledger.mapSizeMax),

@@ -70,8 +70,8 @@ package final class BatchChecker: @unchecked Sendable {
   private var inlineFrom: Instant = .min
   /// Called with the `.verified` input of a batch that a worker checked.
   package var onVerified: (Input) -> Void = { _ in }
-  /// Called with the number of transactions in each check, and its duration.
-  package var onTimed: (Int, Instant) -> Void = { _, _ in }
+  /// The number of transactions whose signatures it has verified, as opposed to found in its cache.
+  package private(set) var verifications: Int = 0
 
   package init(chain: Digest, layout: ThreadLayout, workers: NIOThreadPool, loop: any EventLoop) {
     self.layout = layout
@@ -116,13 +116,13 @@ package final class BatchChecker: @unchecked Sendable {
     }
     let check = Check(of: jobs, chain: chain)
     if check.took > Self.slowTime, byteCount >= Self.slowBytesMin { inlineFrom = Clock.monotonic + 4 * check.took }
-    if check.transactions > 0 { onTimed(check.transactions, check.took) }
+    verifications &+= check.transactions
     return check.results
   }
 
   private func checkOnWorker(_ jobs: [Job]) {
     workers.runIfActive(eventLoop: loop) { [chain] in Check(of: jobs, chain: chain) }.whenSuccess { [self] check in
-      if check.transactions > 0 { onTimed(check.transactions, check.took) }
+      verifications &+= check.transactions
       for result in check.results { onVerified(result) }
     }
   }

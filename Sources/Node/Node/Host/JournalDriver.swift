@@ -31,8 +31,6 @@ final class JournalDriver: @unchecked Sendable {
   private(set) var writeBegan: Instant?
   /// Called after each write with the effects that waited for it.
   var onDurable: ([Effect]) -> Void = { _ in }
-  /// Called with the duration of each write.
-  var onTimed: (Instant) -> Void = { _ in }
   var onFailure: (any Error) -> Void = { _ in }
 
   init(_ writer: JournalWriter, loop: any EventLoop, duration: Histogram) {
@@ -77,7 +75,6 @@ final class JournalDriver: @unchecked Sendable {
       writeBegan = nil
       let took: Instant = Clock.monotonic - began
       duration.recordNanoseconds(took)
-      onTimed(took)
       switch result {
       case .success(let size): written(size)
       case .failure(let error): onFailure(error)

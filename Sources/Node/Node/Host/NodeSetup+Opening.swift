@@ -105,7 +105,7 @@ extension NodeSetup {
     settings.consensus.heartbeat = configuration.consensus.heartbeat
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
-    settings.tuning = tuning.model
+    settings.learnsSlowLeaders = configuration.consensus.tuning != .heuristic
     settings.minimumBlockInterval = configuration.consensus.minimumBlockInterval ?? 0
     settings.measuresLinks = true
     settings.observersMax = observerPlaces

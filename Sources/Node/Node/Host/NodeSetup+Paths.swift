@@ -12,8 +12,11 @@ extension NodeSetup {
   /// About files that do not keep the node from running, and should be put right all the same.
   public var pathWarnings: [String] {
     let ofTrust = (try? TrustSources(self))?.warnings ?? []
+    let unusedModel =
+      configuration.consensus.tuningModel.isEmpty
+      ? [] : ["consensus.tuning_model has no effect, because tuning needs no model: remove that line"]
     let ofFiles =
-      (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
+      (isCheckedForService ? [] : NodePaths(configuration).warnings()) + unusedModel
       + (foreignFiles + unreadableOptionalInputs).map(\.text)
     return ofFiles + ofTrust
   }
@@ -26,10 +29,10 @@ extension NodeSetup {
 
   /// Under `sudo`: files that the units cannot read, and that the node starts without.
   public var unreadableOptionalInputs: [PathProblem] {
-    guard let serviceLayout else { return [] }
-    let model = ServiceReader.node?.problem(reading: tuning.isFromFile ? [configuration.consensus.tuningModel] : [])
-    let feeder = serviceLayout.feeder.flatMap { ServiceReader.feeder?.problem(reading: [$0]) }
-    return [model, feeder].compactMap(\.self)
+    guard let feeder = serviceLayout?.feeder, let problem = ServiceReader.feeder?.problem(reading: [feeder]) else {
+      return []
+    }
+    return [problem]
   }
 
   /// The node's files that its user cannot use, including those that it can start without.

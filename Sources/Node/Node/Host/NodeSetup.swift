@@ -16,7 +16,6 @@ public struct NodeSetup: Sendable {
   public let configurationPath: String
   public let configuration: NodeConfiguration
   public let genesis: Genesis
-  public let tuning: TuningSetup
   /// Seed of the synthetic market that a test network's validators publish; nil for none.
   public let syntheticSeed: UInt64?
   /// V14: the newest version of the protocol that this node runs.
@@ -36,7 +35,6 @@ public struct NodeSetup: Sendable {
     self.configurationPath = configurationPath
     configuration = try NodeConfiguration.load(from: configurationPath)
     genesis = try other ?? GenesisFile.read(configuration.node.genesis)
-    tuning = TuningSetup(configuration.consensus)
     self.syntheticSeed = syntheticSeed
     newestVersion = claimedVersion ?? newestProtocolVersion
     self.clockError = clockError
@@ -164,18 +162,16 @@ public struct NodeInfo: Sendable {
   /// Hash of the genesis, kept since every transaction is held against it.
   public let chain: Digest
   public let configuration: NodeConfiguration
-  public let tuning: TuningSetup
   public let publicKey: PublicKey
   public let startedAt: Instant
 
   public init(
-    genesis: Genesis, chain: Digest, configuration: NodeConfiguration, tuning: TuningSetup, publicKey: PublicKey,
+    genesis: Genesis, chain: Digest, configuration: NodeConfiguration, publicKey: PublicKey,
     startedAt: Instant
   ) {
     self.genesis = genesis
     self.chain = chain
     self.configuration = configuration
-    self.tuning = tuning
     self.publicKey = publicKey
     self.startedAt = startedAt
   }

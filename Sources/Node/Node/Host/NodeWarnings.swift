@@ -30,7 +30,6 @@ public enum NodeWarnings {
       replica.isBehind ? "catching up with the network" : activationStall == nil ? stall(replica, host) : nil,
       JoiningWarnings.unvouchedState(replica),
       judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
-      info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
       replica.clearing.holdsPayouts
         ? "trades, transfers and payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`"

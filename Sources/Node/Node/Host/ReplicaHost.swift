@@ -188,8 +188,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     secrets.onDurable = { [weak self] in self?.secretsKept(releasing: $0) }
     secrets.onFailure = { [weak self] in self?.halt("\($0)") }
     checker.onVerified = { [weak self] in self?.feed($0) }
-    journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
-    checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
     probes.onResult = metrics.probed
     certificates.ask = { [weak self] in self?.noteProofWanted() }
     parked.onDue = { [weak self] in self?.serveParkedByRewinding() ?? 0 }

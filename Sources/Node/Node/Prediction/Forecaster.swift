@@ -100,7 +100,9 @@ public final class Forecaster: @unchecked Sendable {
       var input: ForecastInput = ForecastInput(
         names: replica.members.map(\.name), own: Int(own),
         leaders: (0..<committee.n).map { Int(committee.leader(of: View($0))) }, seconds: replica.linkSeconds(at: now))
-      input.pacing = Self.pacing(replica.settings, replica.tuner.profile, committee.protocolRules)
+      input.pacing = Self.pacing(replica.settings, committee.protocolRules)
+      let tuner = replica.tuner
+      input.passedOver = Set((0..<committee.n).filter { tuner.isPassedOver(ValidatorIndex($0), at: now) })
       return input
     }
     guard var input: ForecastInput = described else { return nil }
@@ -111,21 +113,13 @@ public final class Forecaster: @unchecked Sendable {
     return input
   }
 
-  private static func pacing(_ settings: ReplicaSettings, _ profile: Profile, _ rules: ProtocolRules)
-    -> ForecastInput.Pacing
-  {
+  private static func pacing(_ settings: ReplicaSettings, _ rules: ProtocolRules) -> ForecastInput.Pacing {
     var pacing: ForecastInput.Pacing = ForecastInput.Pacing()
     pacing.heartbeat = settings.consensus.heartbeat
     (pacing.delayMin, pacing.delayMax) = (settings.consensus.delayMin, settings.consensus.delayMax)
-    pacing.sealDelayMin = profile.batchDelay ?? settings.lanes.sealDelay
-    pacing.sealDelayMax = profile.batchDelay ?? settings.lanes.sealDelayMax
-    (pacing.holdsBatches, pacing.pause) = (profile.holdsBatches, profile.pause)
-    pacing.leaderWaitMax = Profile.leaderWaitMax
+    (pacing.sealDelayMin, pacing.sealDelayMax) = (settings.lanes.sealDelay, settings.lanes.sealDelayMax)
+    (pacing.pause, pacing.leaderWaitMax) = (settings.minimumBlockInterval, BlockInterval.leaderWaitMax)
     if !rules.gathersObservations { pacing.gatherTime = 0 }
-    switch profile.timeout {
-    case .scaled(let percent): pacing.timeoutPercent = percent
-    case .fixed(let time): pacing.fixedTimeout = time
-    }
     return pacing
   }
 }

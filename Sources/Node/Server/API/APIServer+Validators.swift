@@ -14,6 +14,7 @@ import Replica
 import Sodium
 import Threshold
 import Transport
+import Tuning
 
 /// How a validator looks from here. It says nothing of what others see.
 private enum Health: String {
@@ -57,6 +58,7 @@ extension APIServer {
             let roundTrip: Int64? = entry(in: roundTrips) ?? nil
             let paths: [Int64?] = place.map { replica.roundTrips(of: $0) } ?? []
             let health = Self.health(isOwn: isOwn, isConnected: isConnected, silence: heard)
+            let isPassedOver = place.map { replica.tuner.isPassedOver(ValidatorIndex($0), at: now) } ?? false
             let share: ShareState = entry(in: shares ?? []) ?? .unknown
             let wasDealt: Bool? = keys.active.map { $0.publicShare(of: Participant(index) + 1) != nil }
             return .init(
@@ -77,7 +79,8 @@ extension APIServer {
               record: .init(of: validator.key, in: replica.clearing),
               bond: money(standing.bond), jailed: standing.isJailed, jailedThrough: standing.jailedThrough,
               offences: standing.offences, operatorKey: replica.clearing.operatorKey(of: validator.key)?.hex,
-              attestationKey: replica.clearing.attestationKey(of: validator.key)?.hex)
+              attestationKey: replica.clearing.attestationKey(of: validator.key)?.hex,
+              passedOver: isPassedOver && !isPublic ? true : nil)
           },
           standbys: replica.clearing.standbys.map { .init($0, in: replica.clearing, seats: seats) },
           epoch: committee.epoch,

@@ -125,8 +125,7 @@ public struct NodeProcess: Sendable {
     host.onHalt = { halted.raise($0) }
     host.onRestart = { halted.raise(nil) }
     let info = NodeInfo(
-      genesis: genesis, chain: genesis.chain, configuration: configuration, tuning: setup.tuning,
-      publicKey: identity.publicKey,
+      genesis: genesis, chain: genesis.chain, configuration: configuration, publicKey: identity.publicKey,
       startedAt: Clock.monotonic)
     let publisher = PricePublisher(
       host: host, identity: identity, genesis: genesis, syntheticSeed: setup.syntheticSeed,

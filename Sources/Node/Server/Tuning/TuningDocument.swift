@@ -1,6 +1,7 @@
-// `GET /v1/tuning`: the timer and batch settings in force on this node, and the measurements behind them.
+// `GET /v1/tuning`: which leaders this node does not wait for, and the measurements behind that.
 
 package import APIModel
+import Governance
 import Hummingbird
 import Node
 import Platform
@@ -9,118 +10,76 @@ import Replica
 import Tuning
 
 package struct TuningDocument: Codable, Sendable {
-  package struct Model: Codable, Sendable {
-    package let name: String
-    /// - Values: shipped, file
-    package let source: String
-    /// BLAKE2b-256 of the model's canonical text.
-    package let digest: String
-    package let profiles: Int
-    package let depth: Int
-    /// One profile, without guards.
-    package let fixed: Bool
-  }
-
   package struct Settings: Codable, Sendable {
-    /// 0 is the heuristic.
+    /// 1 while this validator names slow leaders, and otherwise 0.
     package let number: Int
-    /// Of the measured delay; null if the timeout is constant.
-    @Nullable package var timeoutPercent: Int64?
-    /// The constant that replaces the measured delay; otherwise null.
-    @Nullable package var timeoutMicroseconds: Int64?
-    /// Null if it follows the lane's ordering latency.
-    @Nullable package var batchDelayMicroseconds: Int64?
-    /// Whether a batch always waits out its delay.
-    package let holdsBatches: Bool
-    package let batchBytes: Int
-    /// The minimum block interval in force: the larger of the profile's pause and `consensus.minimum_block_interval`.
+    /// `consensus.minimum_block_interval`, or 0.
     package let pauseMicroseconds: Int64
-    package let expeditesPrices: Bool
-
-    init(_ profile: Profile, number: Int) {
-      self.number = number
-      (holdsBatches, batchBytes, expeditesPrices) = (profile.holdsBatches, profile.batchBytes, profile.expeditesPrices)
-      pauseMicroseconds = profile.pause / Duration64.microsecond
-      switch profile.timeout {
-      case .scaled(let percent): timeoutPercent = percent
-      case .fixed(let time): timeoutMicroseconds = time / Duration64.microsecond
-      }
-      batchDelayMicroseconds = profile.batchDelay.map { $0 / Duration64.microsecond }
-    }
   }
 
   package struct Guard: Codable, Sendable {
-    /// - Values: warmingUp, outOfRange, nullifiedViews
+    /// - Values: nullifiedViews, leaderKeepsUp
     package let reason: String
-    /// The feature that left its training range.
-    @Nullable package var feature: String?
-    @Nullable package var remainingSeconds: Int64?
-
-    init(_ state: GuardState, at now: Instant) {
-      reason = state.reason
-      if case .outOfRange(let culprit, _) = state { feature = culprit.rawValue }
-      remainingSeconds = state.until.map { (max($0 - now, 0) + Duration64.second - 1) / Duration64.second }
-    }
+    package let remainingSeconds: Int64
   }
 
-  /// What is in force. A node whose model cannot be used reports heuristic.
-  /// - Values: heuristic, learned, online
+  package struct Leader: Codable, Sendable {
+    package let name: String
+    /// The median of the last sixteen echoes. 0 for this validator; null for a peer that is not connected or not measured yet.
+    @Nullable package var roundTripMicroseconds: Int64?
+    /// Whether this validator finds it slow.
+    package let slow: Bool
+    /// Validators that ask to pass it over, this one included.
+    package let namedBy: Int
+    /// Whether a quorum does.
+    package let passedOver: Bool
+  }
+
+  /// - Values: heuristic, online
   package let mode: String
-  /// Why the configured model is not in use.
-  @Nullable package var warning: String?
-  /// Null in heuristic mode.
-  @Nullable package var model: Model?
   package let profile: Settings
-  /// Measured in both modes. Null on an observer, and during a validator's first second. `transactions` and `bytes` are
-  /// per second on the whole network, and `localTransactions` per second at this validator. `roundTrip` until a quorum
-  /// has answered, its interquartile range `roundTripSpread`, `journalSync` and `delay` are in microseconds, and
-  /// `verification` in nanoseconds per transaction. `reached` is a percentage of `validators`, `volatility` one of the
-  /// volatility that margins assume (100 to 400), and `nullified` counts views in a thousand.
+  /// Measured in both modes. Null on an observer, and during a validator's first second. `roundTrip` is the time until a
+  /// quorum has answered an echo, in microseconds, and 0 while that is unknown. `volatility` is a percentage of the volatility
+  /// that margins assume, from 100 to 400.
   @Nullable package var features: [String: Int64]?
-  /// Null unless a guard keeps profile 0 in force.
+  /// Null unless a guard keeps this validator from naming leaders.
   @Nullable package var `guard`: Guard?
-  /// Changes of the profile since the node started.
+  /// Changes of `profile.number` since the node started.
   package let switches: UInt64
-  /// Times that a guard overruled the model since then.
+  /// Times that a guard took over since then.
   package let guardTrips: UInt64
   /// False on an observer, which tunes nothing.
   package let validator: Bool
+  /// The committee, in its order. Empty on an observer.
+  package let leaders: [Leader]
 
-  init(_ tuner: Tuner, isValidator: Bool, info: NodeInfo, at now: Instant) {
-    let setup: TuningSetup = info.tuning
-    mode = (setup.model == nil ? .heuristic : info.configuration.consensus.tuning).rawValue
-    profile = Settings(tuner.profile, number: tuner.profileNumber)
-    (switches, guardTrips, validator) = (tuner.switches, tuner.selector?.guardTrips ?? 0, isValidator)
-    warning = setup.warning
-    model = setup.model.map {
-      Model(
-        name: $0.name, source: setup.isFromFile ? "file" : "shipped",
-        digest: setup.digest ?? "", profiles: $0.profiles.count, depth: $0.tree.depth, fixed: !$0.isGuarded)
+  init(_ replica: borrowing Replica, at now: Instant) {
+    let tuner = replica.tuner
+    mode = tuner.isLearning ? "online" : "heuristic"
+    profile = Settings(
+      number: tuner.named.isEmpty ? 0 : 1,
+      pauseMicroseconds: replica.settings.minimumBlockInterval / Duration64.microsecond)
+    (switches, guardTrips, validator) = (tuner.switches, tuner.guards.trips, replica.index != nil)
+    leaders = zip(replica.index == nil ? [] : replica.members, replica.medianRoundTrips).enumerated().map {
+      place, member in
+      let leader = ValidatorIndex(truncatingIfNeeded: place)
+      return Leader(
+        name: member.0.name, roundTripMicroseconds: member.1.map { $0 / Duration64.microsecond },
+        slow: tuner.slowLeaders.contains(leader), namedBy: tuner.support(against: leader, at: now),
+        passedOver: tuner.isPassedOver(leader, at: now))
     }
-    guard isValidator else { return }
-    features = tuner.features.map { measured in
-      Dictionary(uniqueKeysWithValues: Feature.allCases.map { ($0.rawValue, measured[$0]) })
+    guard validator else { return }
+    features = tuner.volatility.map {
+      ["roundTrip": (tuner.quorumRoundTrip ?? 0) / Duration64.microsecond, "volatility": $0]
     }
-    self.guard = tuner.guardState.map { Guard($0, at: now) }
-  }
-}
-
-extension GuardState {
-  static let reasons: [String] = ["warmingUp", "outOfRange", "nullifiedViews"]
-
-  /// Its name in documents and metrics.
-  var reason: String {
-    switch self {
-    case .warmingUp: "warmingUp"
-    case .outOfRange: "outOfRange"
-    case .nullifiedViews: "nullifiedViews"
+    self.guard = tuner.guards.state(at: now).map { reason, until in
+      Guard(reason: reason.rawValue, remainingSeconds: (until - now + Duration64.second - 1) / Duration64.second)
     }
   }
 }
 
 extension APIServer {
   func tuning() async throws -> Response {
-    let (tuner, isValidator): (Tuner, Bool) = try await host.readSpeculative { ($0.tuner, $0.index != nil) }
-    return APIResponse.json(TuningDocument(tuner, isValidator: isValidator, info: info, at: Clock.monotonic))
+    APIResponse.json(try await host.readSpeculative { TuningDocument($0, at: Clock.monotonic) })
   }
 }

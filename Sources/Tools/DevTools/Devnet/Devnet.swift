@@ -12,7 +12,6 @@ public import Primitives
 import ServiceKit
 import Sodium
 import Storage
-public import Tuning
 
 public struct DevnetError: Error, CustomStringConvertible {
   public var description: String
@@ -33,9 +32,8 @@ public struct DevnetOptions: Sendable {
   public var heartbeat: Int64 = Duration64.second
   /// `consensus.minimum_block_interval` of every node.
   public var minimumBlockInterval: Int64?
-  /// Every node's `consensus.tuning`, and the model for `learned` to use in place of the shipped one.
+  /// Every node's `consensus.tuning`.
   public var tuning: NodeConfiguration.TuningMode = NodeConfiguration().consensus.tuning
-  public var tuningModel: TuningModel?
   public var protocolVersion: ProtocolVersion = newestProtocolVersion
   /// Enable sealed orders at genesis, if the protocol version has them.
   public var allowsSealing: Bool = true
@@ -60,9 +58,6 @@ public struct DevnetOptions: Sendable {
   /// Makes the network a shard: its genesis but for the validators.
   var shardGenesis: GenesisFile?
   public var logLevel = LogLevel.info
-  /// Ports that the caller has reserved, and the entries of `network.peers`, for the first nodes.
-  package var ports: [UInt16] = []
-  package var peers: [[String]] = []
 
   public init() {}
 }
@@ -118,9 +113,6 @@ public struct Devnet: Sendable {
     let modelGenesis: GenesisFile? = try options.model.map { try GenesisFile.load($0.layout.genesis) }
     guard modelGenesis?.anchor == nil else { throw DevnetError("a shard cannot be a model; name its anchor") }
     try FileAccess.makeDirectory(layout.directory, mode: 0o700)
-    if let model = options.tuningModel {
-      try FileAccess.write(Array(model.text.utf8), to: layout.tuningModel, mode: 0o600)
-    }
     var names = DevnetLayout.traders
     names += [DevnetLayout.custodian, DevnetLayout.authority, DevnetLayout.backstop]
     if options.shards != nil { names += [DevnetShard.relayerKey, DevnetShard.watcherKey] }
@@ -140,7 +132,7 @@ public struct Devnet: Sendable {
       try FileAccess.makeDirectory(layout.home(node), mode: 0o700)
       let file = KeyFile.clear(key, name: layout.name(node))
       try FileAccess.write(Array(file.text().utf8), to: layout.identity(node), mode: 0o600, isNew: true)
-      let port: UInt16 = try options.ports.dropFirst(node).first ?? reservePort()
+      let port: UInt16 = try reservePort()
       ports.append(port)
       guard node < options.validators else { continue }
       validators.append(.init(name: "node\(node)", key: key.publicKey.hex, address: "127.0.0.1:\(port)"))
@@ -268,7 +260,6 @@ public struct Devnet: Sendable {
     configuration.identity.key = layout.identity(node)
     configuration.network.listen = "127.0.0.1:\(port)"
     if node >= options.validators { configuration.node.role = .observer }
-    configuration.network.peers = (options.peers.dropFirst(node).first ?? []).compactMap { Peer($0) }
     if let followed { configuration.network.peers = [followed] }
     if let gateway { configuration.network.gateways = [gateway.hex] }
     configuration.api.socket = layout.socket(node)
@@ -284,7 +275,6 @@ public struct Devnet: Sendable {
     configuration.consensus.heartbeat = options.heartbeat
     configuration.consensus.minimumBlockInterval = options.minimumBlockInterval
     configuration.consensus.tuning = options.tuning
-    if options.tuningModel != nil { configuration.consensus.tuningModel = layout.tuningModel }
     configuration.log.level = options.logLevel
     let text = configuration.documentedText()
     try FileAccess.write(Array(text.utf8), to: layout.configuration(node), mode: 0o600)

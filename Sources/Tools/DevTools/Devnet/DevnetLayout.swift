@@ -19,7 +19,6 @@ public struct DevnetLayout: Sendable {
 
   public var document: String { directory + "/devnet.json" }
   public var genesis: String { directory + "/genesis.json" }
-  public var tuningModel: String { directory + "/tuning.model" }
   public var keys: Keystore { Keystore(directory: directory + "/keys") }
   public func home(_ node: Int) -> String { "\(directory)/\(name(node))" }
   public func socket(_ node: Int) -> String { home(node) + "/novation.sock" }

@@ -27,7 +27,7 @@ import Testing
     (wild.local.batch, wild.local.vote) = ([time(), time()], [time(), time()])
     (wild.local.execution, wild.local.echoWait) = ([time()], [time()])
     (wild.pacing.heartbeat, wild.pacing.gatherTime, wild.pacing.pause) = (time(), time(), time())
-    (wild.pacing.sealDelayMin, wild.pacing.sealDelayMax, wild.pacing.timeoutPercent) = (time(), time(), time())
+    (wild.pacing.sealDelayMin, wild.pacing.sealDelayMax, wild.pacing.pause) = (time(), time(), time())
     (wild.pacing.delayMin, wild.pacing.delayMax) = (time(), time())
     wild.traffic = (0..<random.below(6)).map { _ in
       .init(ordersPerSecond: [.nan, .infinity, -1, 1e-300, 50][Int(random.below(5))], carriesPrices: true)

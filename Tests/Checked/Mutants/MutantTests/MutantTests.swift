@@ -71,6 +71,7 @@ enum Arena: Sendable {
   case lostShares
   case liveness(LivenessScenario)
   case tuning(TuningScenario)
+  case bundleWait(BundleWaitScenario)
   /// Validators that lie about round trips.
   case linkLiars
   case outage(OutageScenario)
@@ -104,7 +105,7 @@ enum Arena: Sendable {
     case .network: .network(.none)
     case .strained: .strained(.none)
     case .upgrade: .upgrade(.none)
-    case .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
+    case .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning, .bundleWait:
       self
     case .stateSync: .stateSync(.none)
     case .change, .misfit: self
@@ -140,6 +141,7 @@ enum Arena: Sendable {
     case .change(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .misfit(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
+    case .bundleWait(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
     case .script(let violation): return violation()
@@ -262,12 +264,10 @@ extension Mutant {
     case .pricesAwaitEveryValidator: .liveness(.withheldPrices)
     case .certificateNotRelayed: .liveness(.withheldVotes)
     case .unfinalBlockAwaitsHeartbeat: .liveness(.missedFinality)
-    case .voterSkipsGathering: .tuning(.mixedProfiles)
     case .leaderWaitsOutInterval: .tuning(.mixedIntervals)
-    case .calmMarketSkipsGathering: .tuning(.calmMarket)
-    case .tunedBatchesFillWindow: .tuning(.smallBatches)
-    case .profileSwitchedAtOnce: .tuning(.forgedFeatures)
-    case .nullifiedViewsKeepProfile: .tuning(.badModel)
+    case .minorityPassesOverLeader: .tuning(.falseNames)
+    case .leaderIgnoresBundles: .bundleWait(.steadyFlow)
+    case .leaderAwaitsBundles: .bundleWait(.lostBundles)
     case .bundleReleasedOnNotarization: .sealing(.undoneClose)
     case .sealLabelUnbound: .sealing(.forgedEnvelopes)
     case .pricesBeforeBatch, .batchAtOpeningTime, .abandonedWithoutDenials: .sealing(.withheldBundles)
@@ -419,13 +419,6 @@ extension Mutant {
     let arena = Arena.excuse(scenario)
     let kill = hunt(mutant, in: arena, from: first, patience: Self.patience)
     let seed = try #require(kill?.seed)
-    #expect(arena.violation(seed: seed, with: nil) == nil)
-  }
-
-  @Test(arguments: chosen.filter { [.profileSwitchedAtOnce, .nullifiedViewsKeepProfile].contains($0) })
-  func `TUNE-7: the learner needs the guards`(mutant: Mutant) throws {
-    let arena = Arena.tuning(mutant == .profileSwitchedAtOnce ? .forgedContexts : .badChallenger)
-    let seed = try #require(hunt(mutant, in: arena, from: 1, patience: Self.patience)?.seed)
     #expect(arena.violation(seed: seed, with: nil) == nil)
   }
 

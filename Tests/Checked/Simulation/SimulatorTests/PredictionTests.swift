@@ -6,7 +6,6 @@ import Reliability
 import Simulator
 import TestSupport
 import Testing
-import Tuning
 
 @Suite struct PredictionTests {
   private static let ms = Duration64.millisecond
@@ -22,6 +21,8 @@ import Tuning
     var own = 0
     /// The minimum block interval of every validator, in milliseconds.
     var interval: Int64 = 0
+    /// The validators learn, and are expected to pass these over.
+    var passedOver: Set<Int> = []
   }
 
   private static let regions: @Sendable (Int, Int) -> Int64 = {
@@ -45,9 +46,10 @@ import Tuning
     Network(testDescription: "1 ms, an interval, loaded", delay: { _, _ in 1 }, ordersPerSecond: 100, interval: 25),
     Network(testDescription: "1 ms, a long interval", delay: { _, _ in 1 }, ordersPerSecond: 10, interval: 100),
     Network(testDescription: "50 ms, a shorter interval", delay: { _, _ in 50 }, ordersPerSecond: 40, interval: 25),
+    Network(testDescription: "one far and passed over", delay: oneFar, ordersPerSecond: 20, passedOver: [3]),
   ]
 
-  @Test(arguments: TestVolume.choose(quick: [1, 3, 6, 8, 12].map { networks[$0] }, full: networks))
+  @Test(arguments: TestVolume.choose(quick: [1, 3, 6, 8, 12, 15].map { networks[$0] }, full: networks))
   func `DSR-3: the median and p90 are within 20 percent`(network: Network) throws {
     let validators = 0..<network.validators
     var options = SimulationOptions.calm(seed: 7, validators: network.validators)
@@ -57,8 +59,9 @@ import Tuning
     (options.disk.syncMin, options.disk.syncMean) = (Self.ms / 2, 0)
     (options.load.rate, options.load.reads) = (network.ordersPerSecond * 1_000, 0)
     options.absent = network.down
-    let profile = Profile(pause: network.interval * Self.ms)
-    if profile != .heuristic { options.tuning = TuningOptions(models: [.fixed(profile)]) }
+    if network.interval > 0 || network.passedOver != [] {
+      options.tuning = TuningOptions(intervals: [network.interval * Self.ms])
+    }
     // A quiet network is cheap to run, and its p90 lies on the edge of the price round.
     let (probes, pause): (Int, Int64) =
       network.ordersPerSecond == 0 ? (400, 700) : network.ordersPerSecond < 10 ? (150, 400) : (120, 100)
@@ -68,7 +71,7 @@ import Tuning
     var input = ForecastInput(
       names: validators.map(String.init), own: network.own, leaders: run.leaders, seconds: run.linkSeconds)
     input.down = network.down
-    input.pacing.pause = profile.pause
+    (input.pacing.pause, input.passedOver) = (network.interval * Self.ms, network.passedOver)
     input.local.vote = [options.disk.syncMin]
     // An answer waits 2 ms for another record to share its write.
     input.local.echoWait = [2 * Self.ms + options.disk.syncMin]

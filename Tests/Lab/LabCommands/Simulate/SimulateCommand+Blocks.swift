@@ -4,7 +4,6 @@ import BlockSimulator
 import CommandKit
 import Platform
 import Primitives
-import Training
 
 extension SimulateCommand {
   func simulateInterchain() throws {

@@ -4,7 +4,6 @@ import CommandKit
 import Platform
 import Primitives
 import Simulator
-import Training
 
 extension SimulateCommand {
   func measureFrontRunning() throws {

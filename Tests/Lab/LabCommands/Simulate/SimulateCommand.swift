@@ -212,7 +212,7 @@ extension SimulationFamily: EnumerableFlag {
     case .resharing: "Continuous resharing of the group key, with dishonest signers and dealers."
     case .succession: "Reconfiguration: validators join, leave and rotate keys under faults."
     case .rekey: "Too many validators lose their shares at once, so the group key has to be replaced."
-    case .tuned: "Like --storm or --succession, with mixed and worst-case tuning profiles."
+    case .tuned: "Like --storm or --succession, with distant validators that are passed over."
     case .sealed: "Sealed and forged orders under faults, with validators that read, withhold and forge shares."
     case .elections:
       "Elections under the scheduler, with a scripted fault for each seed: liars, crashes, lost shares, Twins."

@@ -24,7 +24,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case probeFlooder
   case linkLiar
   case gapStretcher
-  case featureForger
+  case leaderNamer
   case frontRunner, bundleWithholder, bundleForger, laneOverflower
   case surfaceLiar
   case candidateEquivocator, candidateBackdater, callForger, candidatePostdater, dataWithholder
@@ -88,7 +88,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .stateLiar: StateLiar(tools)
     case .linkLiar: LinkLiar(tools)
     case .probeFlooder: ProbeFlooder()
-    case .featureForger: FeatureForger()
+    case .leaderNamer: LeaderNamer(tools)
     case .lateVoter: LateVoter()
     case .voteWithholder: VoteWithholder()
     case .backdatingLeader: BackdatingLeader(tools)

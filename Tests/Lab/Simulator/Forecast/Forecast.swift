@@ -30,7 +30,7 @@ public struct Forecast: Sendable {
       fallback: Bool? = nil
     ) {
       var options = SimulationOptions.calm(seed: seed, validators: topology.validators.count, duration: duration)
-      options.measuresSpeed = true
+      options.drawsExactTimes = true
       // Voters wait for a leader whose clock is ahead, so the fault campaigns' skew would hide short distances.
       options.clock.skew = Duration64.millisecond
       options.network.latencies = topology.latencies

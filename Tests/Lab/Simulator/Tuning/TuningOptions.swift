@@ -1,19 +1,25 @@
-// Which tuning model each simulated node runs (docs/spec/protocol/tuning.md).
+// Which simulated nodes pass over slow leaders (docs/spec/protocol/tuning.md), and their minimum block intervals.
 
-public import Tuning
+public import Primitives
+import Replica
 
+/// Host i has each list's entry at i modulo its length. Neither list may be empty.
 public struct TuningOptions: Sendable, CustomStringConvertible {
-  /// Host i runs the model at i modulo their number.
-  public var models: [TuningModel]
+  private let learns: [Bool]
+  private let intervals: [Instant]
 
-  public init(models: [TuningModel]) { self.models = models }
+  public init(learns: [Bool] = [true], intervals: [Instant] = [0]) {
+    self.learns = learns
+    self.intervals = intervals
+  }
 
-  func model(of host: Int) -> TuningModel? { models.isEmpty ? nil : models[host % models.count] }
+  func apply(to settings: inout ReplicaSettings, of host: Int) {
+    settings.measuresLinks = true
+    settings.learnsSlowLeaders = learns[host % learns.count]
+    settings.minimumBlockInterval = intervals[host % intervals.count]
+  }
 
   public var description: String {
-    let names: [String] = models.map { model in
-      model.isGuarded ? model.name : "\(model.profiles[model.tree.choice(for: Features())])"
-    }
-    return "tuning: " + names.joined(separator: "; ")
+    "naming slow leaders: \(learns); block intervals: \(intervals.map { $0 / Duration64.millisecond }) ms"
   }
 }

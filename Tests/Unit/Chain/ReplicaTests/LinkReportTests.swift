@@ -4,6 +4,7 @@ import Primitives
 import Replica
 import ReplicaCluster
 import Testing
+import Tuning
 import Wire
 
 @Suite struct LinkReportTests {
@@ -34,8 +35,8 @@ import Wire
     #expect(link(1, 2, in: cluster).count == 16 && link(1, 2, in: cluster) == link(2, 1, in: cluster))
     #expect(link(1, 2, in: cluster).allSatisfy { (80 * Self.ms..<120 * Self.ms).contains($0 ?? 0) })
     #expect(link(1, 3, in: cluster).allSatisfy { (1..<40 * Self.ms).contains($0 ?? 0) })
-    let quorum = try #require(cluster.nodes[2].replica?.quorumRoundTrip(at: cluster.now))
-    #expect((1..<40 * Self.ms).contains(quorum.median), "the slow link is not needed")
+    let quorum = try #require(cluster.nodes[2].replica?.tuner.quorumRoundTrip)
+    #expect((1..<40 * Self.ms).contains(quorum), "the slow link is not needed")
   }
 
   @Test func `RTT-1: unanswered echoes are infinite, in the same seconds on every link`() {

@@ -12,9 +12,7 @@ import Testing
   /// Lane 0 has an interval of 25 ms, of which the leader waits 5 ms, and has just entered a view at time zero.
   private func network() -> LaneNetwork {
     var network = LaneNetwork(n: 4)
-    network.nodes[0].sealing = SealingPolicy(
-      delay: nil, bytes: LaneLimits.sealBytes, holds: false,
-      interval: BlockInterval(25 * Self.ms, leaderWait: 5 * Self.ms))
+    network.nodes[0].interval = BlockInterval(25 * Self.ms)
     enter(1, &network)
     return network
   }

@@ -1642,6 +1642,7 @@ class Validator(Model):
     offences: int
     operator_key: str | None = None
     attestation_key: str | None = None
+    passed_over: bool | None = None
 
 
 class WaitingDeposit(Model):

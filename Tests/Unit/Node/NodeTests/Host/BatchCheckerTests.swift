@@ -33,9 +33,9 @@ struct BatchCheckerTests {
     let finished = loop.makePromise(of: (Int, [TransactionInput]).self)
     loop.execute {
       let checker = BatchChecker(chain: .zero, layout: .compact, workers: .singleton, loop: loop)
-      var count = 0
-      checker.onTimed = { checked, _ in count += checked }
-      checker.onVerified = { if case .verified(_, let inputs) = $0 { finished.succeed((count, inputs)) } }
+      checker.onVerified = { [unowned checker] in
+        if case .verified(_, let inputs) = $0 { finished.succeed((checker.verifications, inputs)) }
+      }
       for input in TransactionCheck.run(all: known, chain: .zero, scheme: .ed25519, rules: rules) {
         checker.remember(input, bytes: bytesEach)
       }
@@ -65,8 +65,8 @@ struct BatchCheckerTests {
     let onTheLoop = try await loop.submit {
       let checker = BatchChecker(chain: .zero, layout: .spread, workers: .singleton, loop: loop)
       var seen: (checks: [Int], verdicts: [[Bool]]) = ([], [])
-      checker.onTimed = { checked, _ in seen.checks.append(checked) }
-      checker.onVerified = {
+      checker.onVerified = { [unowned checker] in
+        if seen.verdicts.isEmpty { seen.checks.append(checker.verifications) }
         if case .verified(_, let inputs) = $0 { seen.verdicts.append(inputs.map(\.signatureValid)) }
         if seen.verdicts.count == batches.count { finished.succeed(seen) }
       }

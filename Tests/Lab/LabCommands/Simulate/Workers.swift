@@ -3,18 +3,18 @@
 import Dispatch
 import Synchronization
 
-public final class Workers: Sendable {
+final class Workers: Sendable {
   private let threads: Int
   private let finished: Mutex<Int> = Mutex(0)
   private let progress: @Sendable (_ finished: Int) -> Void
 
   /// `progress` hears the number of jobs finished so far, over all calls of `map`, from one thread at a time.
-  public init(threads: Int, progress: @escaping @Sendable (_ finished: Int) -> Void = { _ in }) {
+  init(threads: Int, progress: @escaping @Sendable (_ finished: Int) -> Void = { _ in }) {
     self.threads = max(1, threads)
     self.progress = progress
   }
 
-  public func map<Job: Sendable, Value: Sendable>(_ jobs: [Job], _ work: @Sendable (Job) -> Value) -> [Value] {
+  func map<Job: Sendable, Value: Sendable>(_ jobs: [Job], _ work: @Sendable (Job) -> Value) -> [Value] {
     let next: Atomic<Int> = Atomic(0)
     let values: Mutex<[Value?]> = Mutex(Array(repeating: nil, count: jobs.count))
     DispatchQueue.concurrentPerform(iterations: threads) { _ in
@@ -28,13 +28,5 @@ public final class Workers: Sendable {
       }
     }
     return values.withLock { $0.compactMap { $0 } }
-  }
-
-  /// `work` for every row and column, by row.
-  public func table<Row: Sendable, Column: Sendable, Value: Sendable>(
-    rows: [Row], columns: [Column], _ work: @Sendable (Row, Column) -> Value
-  ) -> [[Value]] {
-    let values: [Value] = map(rows.flatMap { row in columns.map { (row, $0) } }) { work($0.0, $0.1) }
-    return rows.indices.map { Array(values[$0 * columns.count..<($0 + 1) * columns.count]) }
   }
 }
