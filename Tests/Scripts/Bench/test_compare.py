@@ -14,6 +14,8 @@ from unittest import mock
 FOLDER: Path = Path(__file__).resolve().parents[3] / "deploy/dev/bench"
 sys.path.insert(0, str(FOLDER))
 
+import cancel_parts  # noqa: E402
+import distant_links  # noqa: E402
 import house_store  # noqa: E402
 import idle_growth  # noqa: E402
 import loads  # noqa: E402
@@ -155,6 +157,7 @@ class TableTests(unittest.TestCase):
             mock.patch("measure.number", str),
             mock.patch("loads.max", create=True, return_value=1.0),
             mock.patch("relaying.linked"),
+            mock.patch("cancel_parts.samples_of", return_value=defaultdict(lambda: [1.0])),
             mock.patch("replacement.measure", lambda _, __, case: dict.fromkeys(case.figures, 1.0)),
             mock.patch("predictions.measure", return_value=dict.fromkeys(predictions.FIGURES, [1.0])),
             mock.patch("vault_costs.measure", return_value=dict.fromkeys(vault_costs.FIGURES, [1.0])),
@@ -187,8 +190,10 @@ class TableTests(unittest.TestCase):
         measured |= {figure for run in (*loads.GROWTHS, *loads.RELAYED_GROWTHS) for figure in run.figures}
         measured |= {figure for case in replacement.CASES for figure in case.figures}
         measured |= {"puts", "requoteCores", "requotes", "idleGrowth", *predictions.FIGURES, *vault_costs.FIGURES}
+        measured |= {figure for part in cancel_parts.PARTS.values() for figure, _ in part.keys}
         # These come with a run that other figures need.
         unused = {"busy.processor", "busy.p50", "light.p50", "relayed.p50", "unrelayed.p50", "unattackedP99"}
+        unused.add("cancels.distant.passedOver")
         used = table.needed(table.TARGETS) | page.needed(page_tables.TABLES)
         self.assertEqual(measured - unused, {figure for figure, _ in used})
 
@@ -280,6 +285,26 @@ class IdleGrowthTests(unittest.TestCase):
                 for height in range(first, first + 265)
             ]
             self.assertAlmostEqual(idle_growth.megabytes_a_day(readings), 432)
+
+
+class LinkTests(unittest.TestCase):
+    def test_one_validator_is_apart_in_both_directions(self) -> None:
+        self.assertEqual(distant_links.one_apart(5, 73), ((0, 5, 5, 73), (5, 0, 5, 73), (5, 5, 0, 73), (73, 73, 73, 0)))
+
+    def test_bytes_stay_in_order_when_a_link_recovers(self) -> None:
+        async def carry() -> list[bytes]:
+            links, reader, writer = distant_links.DistantLinks(Path(), Path()), asyncio.StreamReader(), mock.Mock()
+            carrying = asyncio.create_task(links._carry(reader, writer, 25))
+            for change, data in ((links.delay, b"slow"), (links.recover, b"fast")):
+                change()
+                reader.feed_data(data)
+                await asyncio.sleep(0.001)
+            await asyncio.sleep(0.05)
+            reader.feed_eof()
+            await carrying
+            return [call.args[0] for call in writer.write.call_args_list]
+
+        self.assertEqual(asyncio.run(carry()), [b"slow", b"fast"])
 
 
 class PacingTests(unittest.TestCase):

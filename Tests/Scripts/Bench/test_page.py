@@ -75,6 +75,16 @@ class PageTests(unittest.TestCase):
             page.write(self.root, self.samples, SETTING)
         self.assertEqual(self.texts()[0], before[0])
 
+    def test_one_table_can_be_written_alone_and_names_its_baseline(self) -> None:
+        before = self.texts()
+        samples = self.samples | {("cancels.site.passedOver", "new"): [0.0]}
+        text = page.render(page_tables.TABLES["even-leaders"], samples, "the heuristic")
+        self.assertIn("| Its p99, against the heuristic | 1.00 | 1.00 | 1 |", text)
+        self.assertIn("| Views passed over, in all runs | 7 | 0 | 1 |", text)
+        page.write_some(self.root, {"even-leaders": text})
+        blocks = zip(page.BLOCK.finditer("".join(before)), page.BLOCK.finditer("".join(self.texts())), strict=True)
+        self.assertEqual([new[2] for old, new in blocks if old[0] != new[0]], ["even-leaders"])
+
     def test_it_names_the_tables_that_lack_a_figure(self) -> None:
         del self.samples["puts", "etcd"]
         self.assertEqual(page.lacking(self.samples), ["headlines", "throughput"])

@@ -12,6 +12,7 @@ import textwrap
 import time
 from pathlib import Path
 
+import cancel_parts
 import page
 import page_tables
 import results_file
@@ -138,6 +139,8 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
 
 def measure(options: argparse.Namespace, wanted: set[table.Key]) -> tuple[Session, results_file.ResultsFile]:
     used = {system for _, system in wanted} | ({"previous"} if options.upgrade_houses else set())
+    # A part of cancels.sh runs all its windows, whichever of them are wanted.
+    used |= {system for part in cancel_parts.PARTS.values() if wanted & set(part.keys) for system in part.systems}
     executables = find_executables(options, used)
     with systems.house_directory(options.houses, options.dir.resolve()) as houses:
         session = Session(
@@ -161,7 +164,7 @@ def measure(options: argparse.Namespace, wanted: set[table.Key]) -> tuple[Sessio
             for index in range(options.long_rounds):
                 say(f"long round {index + 1} of {options.long_rounds}, after {time.monotonic() - began:.0f} s")
                 session.measure_long_round(index)
-            session.measure_once()
+            session.measure_once(options.rounds)
         finally:
             # A late failure must not cost the samples of a long run.
             file.save([])

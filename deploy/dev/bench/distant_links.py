@@ -1,39 +1,55 @@
-"""Loopback proxies that put the four validators of a devnet on three continents."""
+"""Loopback proxies that put the four validators of a devnet on three continents, or at other distances."""
 
 import asyncio
 import contextlib
 import json
 import tomllib
+from collections import deque
 from collections.abc import AsyncIterator
 from functools import partial
 from pathlib import Path
 
 import systems
 
-# One way, between Frankfurt, Virginia, Tokyo and Singapore.
-DELAYS_MS: tuple[tuple[int, ...], ...] = ((0, 45, 115, 80), (45, 0, 75, 110), (115, 75, 0, 35), (80, 110, 35, 0))
+# Milliseconds one way, from each validator to each other one. A link with 0 gets no proxy.
+Delays = tuple[tuple[int, ...], ...]
+
+# Between Frankfurt, Virginia, Tokyo and Singapore.
+DELAYS_MS: Delays = ((0, 45, 115, 80), (45, 0, 75, 110), (115, 75, 0, 35), (80, 110, 35, 0))
+
+
+def one_apart(near_ms: int, far_ms: int) -> Delays:
+    """Three validators that are close together, and the last one."""
+    return tuple(
+        tuple(0 if peer == node else far_ms if 3 in (node, peer) else near_ms for peer in range(4)) for node in range(4)
+    )
 
 
 class DistantLinks:
     """The links have no delay until `delay` is called."""
 
-    def __init__(self, executable: Path, directory: Path) -> None:
+    def __init__(self, executable: Path, directory: Path, delays: Delays = DELAYS_MS) -> None:
         self._executable: Path = executable
         self._directory: Path = directory
+        self._delays: Delays = delays
         self._is_distant: bool = False
 
     def delay(self) -> None:
         self._is_distant = True
 
+    def recover(self) -> None:
+        self._is_distant = False
+
     @contextlib.asynccontextmanager
     async def linked(self) -> AsyncIterator[None]:
-        """Restarts the devnet with a proxy on each link."""
+        """Restarts the devnet with a proxy on each link that has a delay."""
         await self._devnet("down")
-        files = [self._directory / f"node{node}/novation.toml" for node in range(len(DELAYS_MS))]
+        files = [self._directory / f"node{node}/novation.toml" for node in range(len(self._delays))]
         ports = [int(tomllib.loads(file.read_text())["network"]["listen"].rpartition(":")[2]) for file in files]
         with contextlib.ExitStack() as proxies:
-            for file, delays in zip(files, DELAYS_MS, strict=True):
-                peers = []
+            for node, (file, delays) in enumerate(zip(files, self._delays, strict=True)):
+                direct = [peer for peer, delay in enumerate(delays) if not delay and peer != node]
+                peers = [f"{peer}@127.0.0.1:{ports[peer]}" for peer in direct]
                 for peer in (peer for peer, delay in enumerate(delays) if delay):
                     proxy = await asyncio.start_server(partial(self._link, ports[peer], delays[peer]), "127.0.0.1", 0)
                     proxies.callback(proxy.close)
@@ -52,7 +68,10 @@ class DistantLinks:
             await asyncio.gather(self._carry(reader, far_writer, delay_ms), self._carry(far_reader, writer, delay_ms))
 
     async def _carry(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, delay_ms: int) -> None:
-        """The delay never falls, so bytes stay in order."""
+        """Each timer sends the oldest bytes, so they stay in order when the delay falls."""
+        loop = asyncio.get_running_loop()
+        under_way: deque[bytes] = deque()
         with contextlib.closing(writer):
             while data := await reader.read(1 << 18):
-                asyncio.get_running_loop().call_later(delay_ms / 1000 if self._is_distant else 0, writer.write, data)
+                under_way.append(data)
+                loop.call_later(delay_ms / 1000 if self._is_distant else 0, lambda: writer.write(under_way.popleft()))

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
+import cancel_parts
 import idle_growth
 import loads
 import predictions
@@ -111,9 +112,10 @@ class Session:
             ],
         )
 
-    def measure_once(self) -> None:
+    def measure_once(self, rounds: int = 5) -> None:
         """The measurements that give several samples in one run."""
-        self.take_turns(0, [self.measure_scrub, self.measure_predictions, self.measure_vault])
+        cancels = [partial(self.measure_cancels, part, rounds) for part in cancel_parts.PARTS.values()]
+        self.take_turns(0, [self.measure_scrub, self.measure_predictions, self.measure_vault, *cancels])
 
     def take_turns(self, index: int, steps: list[Step]) -> None:
         """Every other round is reversed, so that drift favours no system."""
@@ -214,6 +216,19 @@ class Session:
             say("  new, predictions of latency")
             with self.devnet() as near, self.devnet() as distant:
                 self.record_all(predictions.measure(self.executables["new"], near, distant))
+
+    def measure_cancels(self, part: cancel_parts.Part, rounds: int) -> None:
+        if not any(self.due([figure], system) for figure, system in part.keys):
+            return
+        words = [f"--only={part.name}", f"--rounds={rounds}"]
+        name = f"new, cancels.sh {' '.join(words)}"
+        say(f"  {name}")
+        if "previous" in self.executables:
+            words.append(f"--baseline={self.executables['previous']}")
+        report = systems.script_figures("cancels.sh", self.executables["new"], self.directory, *words)
+        self.reports.append({"run": name, "report": report})
+        samples = cancel_parts.samples_of(report)
+        self.samples.update({key: samples[key] for key in part.keys})
 
     def measure_vault(self) -> None:
         if self.due(vault_costs.FIGURES):

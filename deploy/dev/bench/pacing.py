@@ -27,9 +27,9 @@ async def paced(rate: float, request: Callable[[int], Awaitable[object]], is_due
     return latencies
 
 
-def percentiles(name: str, samples: Sequence[float]) -> dict[str, float]:
+def percentiles(name: str, samples: Sequence[float], samples_min: int = SAMPLES_MIN) -> dict[str, float]:
     """By nearest rank."""
-    if len(samples) < SAMPLES_MIN:
+    if len(samples) < samples_min:
         raise BenchError(f"{name}: {len(samples)} samples are too few for a p99")
     ordered = sorted(samples)
     ranks = {"P50": 50, "P99": 99, "Max": 100}

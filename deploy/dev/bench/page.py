@@ -11,7 +11,7 @@ from typing import Any
 
 from page_tables import TABLES, Table
 from systems import BenchError
-from table import Key, Samples
+from table import RELEASES, Key, Samples
 
 FILES: tuple[str, ...] = ("docs/benchmarks.md", "README.md")
 BLOCK: re.Pattern[str] = re.compile(r"(<!-- measured: ([\w-]+) -->\n).*?(<!-- end -->)", re.DOTALL)
@@ -26,13 +26,27 @@ def lacking(samples: Samples) -> list[str]:
     return [name for name in TABLES if not all(samples.get(key) for key in needed([name]))]
 
 
-def render(table: Table, samples: Samples) -> str:
+def lines_of(table: Table, samples: Samples, baseline: str) -> list[list[str]]:
     """The last column says how many samples each cell of a row has, or once for all if they have equally many."""
-    lines = [[*table.headings, table.counted], ["---", *["---:"] * len(table.headings)]]
+    lines = [[*table.headings, table.counted]]
     for title, cells in table.rows.items():
-        counts = [str(min(len(samples[key]) for key in cell.keys)) for cell in cells]
-        count = counts[0] if len(set(counts)) == 1 else ", ".join(counts)
-        lines.append([title, *(cell.text(samples) for cell in cells), count])
+        counts = [min(len(samples.get(key, ())) for key in cell.keys) for cell in cells]
+        count = str(counts[0]) if len(set(counts)) == 1 else ", ".join(map(str, counts))
+        texts = [cell.text(samples) if runs else "not measured" for cell, runs in zip(cells, counts, strict=True)]
+        lines.append([title.replace("{baseline}", baseline), *texts, count])
+    return lines
+
+
+def aligned(table: Table, samples: Samples, baseline: str) -> str:
+    """For a terminal."""
+    lines = lines_of(table, samples, baseline)
+    widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
+    return "\n".join("  ".join(map(str.ljust, line, widths)).rstrip() for line in lines)
+
+
+def render(table: Table, samples: Samples, baseline: str = RELEASES["previous"]) -> str:
+    lines = lines_of(table, samples, baseline)
+    lines.insert(1, ["---", *["---:"] * len(table.headings)])
     return "\n".join(f"| {' | '.join(line)} |" for line in lines)
 
 
@@ -46,10 +60,21 @@ def describe(setting: Mapping[str, Any]) -> str:
 
 def write(root: Path, samples: Samples, setting: Mapping[str, Any]) -> None:
     """Changes no file unless every table can be written, and has exactly one place."""
-    texts = {name: render(table, samples) for name, table in TABLES.items()} | {"setting": describe(setting)}
+    if names := lacking(samples):
+        raise BenchError(f"these tables lack a figure: {', '.join(names)}")
+    write_some(root, {name: render(table, samples) for name, table in TABLES.items()} | {"setting": describe(setting)})
+
+
+def write_some(root: Path, texts: Mapping[str, str]) -> None:
+    """Leaves the other places as they are."""
+
+    def filled(found: re.Match[str]) -> str:
+        return f"{found[1]}\n{texts[found[2]]}\n\n{found[3]}" if found[2] in texts else found[0]
+
+    names = [*TABLES, "setting"]
     pages = {root / file: (root / file).read_text() for file in FILES}
     places = sorted(found[2] for text in pages.values() for found in BLOCK.finditer(text))
-    if places != sorted(texts):
-        raise BenchError(f"{' and '.join(FILES)} must together have one place for each of: {', '.join(texts)}")
+    if places != sorted(names):
+        raise BenchError(f"{' and '.join(FILES)} must together have one place for each of: {', '.join(names)}")
     for path, text in pages.items():
-        path.write_text(BLOCK.sub(lambda found: f"{found[1]}\n{texts[found[2]]}\n\n{found[3]}", text))
+        path.write_text(BLOCK.sub(filled, text))

@@ -55,6 +55,20 @@ class Figure:
 
 
 @dataclass(frozen=True)
+class Total:
+    """The sum of the rounds' counts, which may be zero."""
+
+    name: str
+
+    @property
+    def keys(self) -> tuple[Key, ...]:
+        return ((self.name, "new"),)
+
+    def text(self, samples: Samples) -> str:
+        return f"{sum(samples[self.name, 'new']):,.0f}"
+
+
+@dataclass(frozen=True)
 class Ratio:
     """The ratio of two medians, as `make bench` prints it. The range is that of the rounds' own ratios."""
 

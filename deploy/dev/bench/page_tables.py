@@ -1,13 +1,15 @@
 """The tables of the benchmark page, and the README's. A figure's name is the one that loads.py gives it."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 
-from page_cells import Cell, Figure, Ratio, percent_off, rounded
+from page_cells import Cell, Figure, Ratio, Total, percent_off, rounded
 
 
 @dataclass(frozen=True)
 class Table:
+    """In a title, `{baseline}` stands for the name of the system "previous"."""
+
     headings: tuple[str, ...]
     rows: Mapping[str, tuple[Cell, ...]]
     # What each sample is.
@@ -39,6 +41,54 @@ def following(load: str) -> tuple[Cell, ...]:
 def prediction(links: str) -> tuple[Cell, ...]:
     return tuple(Figure(f"predicted.{links}.{name}", show=percent_off) for name in ("p50", "p90"))
 
+
+def against_baseline(name: str) -> Cell:
+    return Ratio(name, name, "previous")
+
+
+def side_by_side(heading: str, prefixes: Mapping[str, str], rows: Mapping[str, Callable[[str], Cell]]) -> Table:
+    """Each column has the figures of cancels.sh whose names begin with its prefix."""
+    cells = {title: tuple(cell(f"cancels.{prefix}") for prefix in prefixes.values()) for title, cell in rows.items()}
+    return Table((heading, *prefixes), cells)
+
+
+EVEN_NETWORKS: dict[str, str] = {"Three continents": "continents.", "One site": "site."}
+CANCEL_TABLES: dict[str, Table] = {
+    "bystanders": side_by_side(
+        "A plain cancel",
+        EVEN_NETWORKS,
+        {
+            "Median without envelopes, ms": lambda part: Figure(f"{part}plainP50"),
+            "p99 without envelopes, ms": lambda part: Figure(f"{part}plainP99"),
+            "Median with envelopes, against none": lambda part: Ratio(f"{part}sealedP50", f"{part}plainP50"),
+            "p99 with envelopes, against none": lambda part: Ratio(f"{part}sealedP99", f"{part}plainP99"),
+        },
+    ),
+    "distant-leader": side_by_side(
+        "A cancel",
+        {"At a near validator": "distant.near", "At the distant one": "distant.far"},
+        {
+            "Median, ms": lambda client: Figure(f"{client}P50"),
+            "p99, ms": lambda client: Figure(f"{client}P99"),
+            "Median, against {baseline}": lambda client: against_baseline(f"{client}P50"),
+            "p99, against {baseline}": lambda client: against_baseline(f"{client}P99"),
+        },
+    ),
+    "slow-leader": single_column(
+        "A validator's links slow down, and recover",
+        {"Until it is passed over": "cancels.slow.passSeconds", "Until it leads again": "cancels.slow.leadSeconds"},
+        "Seconds",
+    ),
+    "even-leaders": side_by_side(
+        "No slow validator",
+        EVEN_NETWORKS,
+        {
+            "A cancel's median, against {baseline}": lambda part: against_baseline(f"{part}plainP50"),
+            "Its p99, against {baseline}": lambda part: against_baseline(f"{part}plainP99"),
+            "Views passed over, in all runs": lambda part: Total(f"{part}passedOver"),
+        },
+    ),
+}
 
 TABLES: dict[str, Table] = {
     "headlines": single_column(
@@ -116,6 +166,7 @@ TABLES: dict[str, Table] = {
             "Median finality of a sealed order on an idle network, ms": "sealedIdle",
         },
     ),
+    **CANCEL_TABLES,
     "fallback": single_column(
         "With the fallback, against without it",
         {

@@ -153,6 +153,12 @@ class Population:
         signer = f"--key={self.directory}/keys/authority.key", f"--socket={self.nodes[0].socket}"
         await self._command("instrument", "add", *names, "--tick=5", "--lot=0.01", *signer)
 
+    def header(self, key: Key) -> Header:
+        """Of a new transaction, which expires in two minutes."""
+        now = time.time_ns() + self._ahead_seconds * 10**9
+        nonce = now // 10**6 << 20 | next(self._nonces) % 2**20
+        return Header(self._chain, key, bytes.fromhex(key.public), nonce, now + 120 * 10**9, None, False)
+
     async def send(self, key: Key, actions: Sequence[bytes], node: int = 0) -> bytes:
         return await self.send_through(self.nodes[node], key, actions)
 
@@ -160,10 +166,7 @@ class Population:
         """The receipt of a transaction that has to execute. A stall makes prices stale, so that is tried again."""
         deadline = time.monotonic() + 60
         while True:
-            now = time.time_ns() + self._ahead_seconds * 10**9
-            nonce = now // 10**6 << 20 | next(self._nonces) % 2**20
-            header = Header(self._chain, key, bytes.fromhex(key.public), nonce, now + 120 * 10**9, None, False)
-            status, receipt = await listener.request(SUBMIT, header.sign(actions).data)
+            status, receipt = await listener.request(SUBMIT, self.header(key).sign(actions).data)
             if status == 200:
                 return receipt
             if b'"stalePrice"' not in receipt or time.monotonic() > deadline:

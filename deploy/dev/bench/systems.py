@@ -14,6 +14,7 @@ import tempfile
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 STOP_SIGNALS: tuple[signal.Signals, ...] = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 HOUSE_ACCOUNTS: int = 100_000
@@ -78,7 +79,7 @@ def add_houses_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--houses", type=Path, metavar="DIR", help=meaning)
 
 
-def script_figures(script: str, executable: Path, parent: Path, *options: str) -> dict[str, float]:
+def script_figures(script: str, executable: Path, parent: Path, *options: str) -> dict[str, Any]:
     """The figures of a script, which has its own deadlines and progress. It is not killed, as it stops its devnet."""
     command = [str(Path(__file__).with_name(script)), str(executable), f"--dir={parent}", *options]
     with subprocess.Popen(command, stdout=subprocess.PIPE, start_new_session=True) as process:
