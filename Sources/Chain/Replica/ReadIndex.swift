@@ -4,7 +4,7 @@
 import Primitives
 
 /// Reads on their way. A read joins the next round; a round ends when Q validators, this one included, have said in
-/// which view they last voted; the read is ready when a block of that view or a later one is final and executed here.
+/// which view they last voted for a block; the read is ready when a block of that view or a later one is final and executed here.
 struct ReadIndex {
   static let waitingMax = 65_536
   /// A round without enough answers is asked again after this.

@@ -12,7 +12,7 @@ import Primitives
 extension Replica {
   /// The time until which this node does not propose over `parent`; nil if it need not wait.
   func bundleWaitEnd(over parent: Digest, pace: SealingPace?, at now: Moment) -> Instant? {
-    guard consensus.leader == index, ordering.nullifiedInARow == 0, !lanes.isInFallback,
+    guard consensus.leader == index, ordering.nullifiedInARow == 0, consensus.isOrdinaryView,
       !Mutant.has(.leaderIgnoresBundles)
     else { return nil }
     let patience = Mutant.has(.leaderAwaitsBundles) ? 4 * consensus.measuredDelay : consensus.measuredDelay / 2

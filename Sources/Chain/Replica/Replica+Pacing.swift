@@ -12,21 +12,21 @@ import Threshold
 
 extension Replica {
   mutating func tellWork(at now: Moment) {
-    let waiting: BlockPacer.Work = waitingWork(at: now)
+    let parent: Digest = consensus.parentCandidate.flatMap { blocks.contains($0) ? $0 : nil } ?? blocks.target
+    let pace: SealingPace? = sealingPace(over: parent)
+    let waiting: BlockPacer.Work = waitingWork(over: parent, pace: pace, at: now)
     let (isDue, hasChanged): (Bool, Bool) = proposals.pace(
-      waiting, in: consensus.view, under: committee.protocolRules, at: now.monotonic)
+      waiting, notBefore: bundleWaitEnd(over: parent, pace: pace, at: now), in: consensus.view,
+      under: committee.protocolRules, at: now.monotonic)
     if hasChanged { ordering.stepConsensus(.work(isDue), at: now) }
     let isReleased: Bool = proposals.releasesRequest(isDue: isDue || now.monotonic >= consensus.heartbeatTime)
     if intermission.takeEnd() || isReleased { answerProposal(at: now) }
   }
 
   /// What the next parent's cut lacks, or else what needs a later block.
-  private mutating func waitingWork(at moment: Moment) -> BlockPacer.Work {
+  private mutating func waitingWork(over parent: Digest, pace: SealingPace?, at moment: Moment) -> BlockPacer.Work {
     let now: Instant = moment.monotonic
-    let parent: Digest = consensus.parentCandidate.flatMap { blocks.contains($0) ? $0 : nil } ?? blocks.target
     if let isDue = consensus.isHandOverBlockDue(over: parent) { return isDue ? .urgent : .none }
-    let pace: SealingPace? = sealingPace(over: parent)
-    if let end = bundleWaitEnd(over: parent, pace: pace, at: moment) { return .paused(dueAt: end) }
     // Who is a quorum by itself waits for nobody between two blocks: it would make hundreds while its disk writes the first.
     let reached: View = committee.quorum == 1 ? consensus.lastFinalView : finalView
     if let wanted = reads.viewWanted, wanted > reached { return .urgent }

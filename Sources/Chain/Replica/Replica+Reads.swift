@@ -8,8 +8,13 @@ extension Replica {
     if !reads.add(ticket) { effects.append(.refused(ticket: ticket, .backPressure)) }
   }
 
-  /// No vote of this node is of a later view. After a restart the journal may name nothing but the floor.
-  private var highestVotedView: View { max(consensus.highestVotedView, consensus.voteFloor) }
+  /// This node has voted for no block of a later view. After a restart the journal may name nothing but the floor.
+  ///
+  /// Votes to nullify are left out. They make nothing final, and on a quiet network a reader would wait a heartbeat for a block
+  /// above each view that was skipped.
+  private var highestVotedView: View {
+    max(consensus.highestBlockVoteView, consensus.voteFloor, consensus.lastStateFinalView)
+  }
 
   /// Answers from what the journal holds: `highestVotedView` is only raised by a vote whose `persist` comes before this
   /// message leaves. A node that may have forgotten votes does not answer.

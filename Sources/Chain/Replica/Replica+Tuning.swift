@@ -31,7 +31,7 @@ extension Replica {
     guard role.isValidator, view > 1 else { return }
     let emptyViews = ordering.nullifiedInARow
     tuner.leaveView(of: committee.leader(of: view - 1), nullifiedInARow: emptyViews, at: now.monotonic)
-    guard consensus.mayPassOverLeaders,
+    guard consensus.isOrdinaryView,
       tuner.enterView(of: committee.leader(of: view), nullifiedInARow: emptyViews, at: now.monotonic)
     else { return }
     ordering.stepConsensus(.passOver(view), at: now)

@@ -46,7 +46,7 @@ extension Consensus {
 
   private mutating func restore(_ vote: Vote) {
     guard vote.voter == index, vote.epoch == committee.epoch else { return }
-    highestVotedView = max(highestVotedView, vote.view)
+    raiseVotedViews(to: vote)
     guard vote.view > head.view, !own(in: vote.view).holds(vote) else { return }
     if Mutant.has(.votesForgottenOnRestart) { return }
     record(vote)

@@ -30,8 +30,9 @@ extension Consensus {
     return min(max(workSince ?? idle, enteredAt), idle) + 2 * currentDelay
   }
 
-  /// TUNE-11: false in fallback and during a hand-over, whose arguments count on every leader's turn.
-  public var mayPassOverLeaders: Bool {
+  /// False in fallback and during a hand-over. Their arguments count on every leader's turn, so nobody is passed over then
+  /// (TUNE-11), and no leader waits for bundles (PACE-11).
+  public var isOrdinaryView: Bool {
     // Inlined, it would make the compiler copy the whole state machine.
     @inline(never) get { !isInFallback && lastBlocks.isEmpty && lastFinal.epoch == committee.epoch }
   }

@@ -153,7 +153,12 @@ extension Consensus {
       case .attest: state.voters[voter].attest = vote
       }
     }
-    if vote.voter == index { highestVotedView = max(highestVotedView, vote.view) }
+    if vote.voter == index { raiseVotedViews(to: vote) }
     markDirty(vote.view)
+  }
+
+  mutating func raiseVotedViews(to own: Vote) {
+    highestVotedView = max(highestVotedView, own.view)
+    if own.block != nil { highestBlockVoteView = max(highestBlockVoteView, own.view) }
   }
 }

@@ -110,6 +110,8 @@ public struct Consensus: Sendable {
   /// This node must not vote any more: its state or its finality contradicts the others'.
   var halted = false
   public internal(set) var highestVotedView: View = 0
+  /// The same without votes to nullify, which make no block final.
+  public internal(set) var highestBlockVoteView: View = 0
 
   /// A block that is settled.
   struct Anchor: Sendable {

@@ -112,7 +112,7 @@ extension Consensus {
     /// The host holds something to order that the cut of `parentCandidate` lacks (CONS-1, CONS-13). Stays until told
     /// otherwise.
     case work(Bool)
-    /// TUNE-11: the proposal timer of this view fires at once. Only while `mayPassOverLeaders`.
+    /// TUNE-11: the proposal timer of this view fires at once. Only for one that `isOrdinaryView`.
     case passOver(View)
     /// ASYNC-5: this committee's coin in the host's final state; nil if it has none. Stays until told otherwise.
     indirect case coin((any LeaderCoin)?)

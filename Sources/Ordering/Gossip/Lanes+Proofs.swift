@@ -187,7 +187,7 @@ extension Lanes {
     // In fallback the network is slow for everybody.
     guard let missedIn = want.missedIn, !isInFallback else { return }
     let isLate = now.subtracting(want.missedAt) ?? .max > settings.slowAfter
-    let wasNullified = view > missedIn && nullifiedInARow > 0
+    let wasNullified = view > missedIn && view - missedIn <= View(nullifiedInARow)
     if isLate || wasNullified { loseStanding(want.point.lane, in: max(view, missedIn), into: &effects) }
   }
 

@@ -70,6 +70,7 @@ public struct Tuner: Sendable {
     let slowBefore = slow.leaders
     slow.judge(roundTrips, quorum: quorum, faults: faults)
     if slow.leaders != slowBefore {
+      if slow.leaders.isEmpty { guards.lift() }
       learner = Learner()
       finality = isLearning && !slow.leaders.isEmpty ? FinalityMeter() : nil
     }

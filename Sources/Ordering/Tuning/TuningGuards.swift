@@ -36,6 +36,10 @@ public struct TuningGuards: Sendable {
     if count >= faults + 2 { trip(.nullifiedViews, at: now) }
   }
 
+  /// Nobody is slow any more. A leader that recovers gets its blocks before the names against it lapse, which is no reason to
+  /// wait for the next slow one.
+  mutating func lift() { (latest, outcomes) = (nil, []) }
+
   private mutating func trip(_ reason: Reason, at now: Instant) {
     if state(at: now) == nil { trips &+= 1 }
     latest = (reason, now.saturatingAdding(Self.pause))

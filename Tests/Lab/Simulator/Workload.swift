@@ -127,6 +127,14 @@ extension Simulation {
     if let host = anyHost() { readLinearizable(at: host) }
   }
 
+  /// Begins a linearizable read, and returns whether it is served within `patience`.
+  package func read(at host: SimulatedHost, within patience: Instant) -> Bool {
+    readLinearizable(at: host)
+    let ticket = load.nextTicket
+    advance(until: now + patience) { host.reads[ticket] == nil }
+    return host.reads[ticket] == nil
+  }
+
   func readLinearizable(at host: SimulatedHost, for errand: Errand? = nil) {
     load.nextTicket += 1
     host.reads[load.nextTicket] = WaitingRead(after: checker.lastTold.height, errand: errand)

@@ -21,6 +21,8 @@ public enum TuningScenario: CaseIterable, Sendable {
   case formerRelease
   /// A validator is passed over, and then a near one crashes.
   case nearCrash
+  /// Clients read while few blocks come, so that the network often rests after a view that was passed over.
+  case quietReads
 
   /// The seed chooses the committee's size and the links' latency. No violation is what is expected.
   public func run(seed: UInt64) -> SimulationReport {
@@ -41,6 +43,7 @@ public enum TuningScenario: CaseIterable, Sendable {
     case .falseNames: try script.serveEverybody(seconds: 45, mayPassOverHonest: false)
     case .splitNames, .formerRelease: try script.serveEverybody(seconds: 45, mayPassOverHonest: true)
     case .nearCrash: try script.crashNearValidator()
+    case .quietReads: try script.readBetweenBlocks()
     }
   }
 
@@ -71,7 +74,7 @@ public enum TuningScenario: CaseIterable, Sendable {
       case .mixedIntervals: [1, 3, 6, 40][Int(seed / 4 % 4)]
       case .slowdown: 1
       case .falseNames: seed.isMultiple(of: 2) ? 1 : Self.continents(from, to)
-      case .splitNames, .formerRelease, .nearCrash: max(from, to) >= validators - faults ? 73 : 5
+      case .splitNames, .formerRelease, .nearCrash, .quietReads: max(from, to) >= validators - faults ? 73 : 5
       }
     }
     switch self {
@@ -83,6 +86,7 @@ public enum TuningScenario: CaseIterable, Sendable {
     case .falseNames, .splitNames:
       options.adversaries = (0..<faults).map { AdversaryAssignment(validator: $0, kind: .leaderNamer) }
     case .formerRelease: options.version = 6
+    case .quietReads: options.load.rate = 2_000
     case .slowdown, .nearCrash: break
     }
     return options
@@ -133,6 +137,15 @@ private struct TuningScript: ScriptedRun {
     try awaitBlock(of: last, "TUNE-10: a validator that the quorum needs leads again", seconds: 10)
     simulation.restart(hosts[0])
     try pass(milliseconds: 5_000)
+  }
+
+  func readBetweenBlocks() throws {
+    try reach("TUNE-9: a distant validator is passed over", seconds: 30) { witnesses(against: last) == hosts.count }
+    for turn in 0..<200 {
+      try pass(milliseconds: 130)
+      let isServed = simulation.read(at: hosts[turn % 3], within: 100 * Duration64.millisecond)
+      try require(isServed, "TUNE-11: a skipped view delays no read", "read \(turn)")
+    }
   }
 
   /// Nobody's clients wait for long, whoever is passed over.

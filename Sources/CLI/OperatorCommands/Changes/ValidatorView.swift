@@ -76,7 +76,9 @@ enum ValidatorView {
   /// TUNE-11
   private static func passedOver(_ document: ValidatorsDocument) -> String {
     let lines = document.validators.filter { $0.passedOver == true }.map {
-      printable("\($0.name) is passed over as a leader, because a quorum finds it slow: see `novation tune status`.")
+      printable(
+        "\($0.name) is passed over as a leader, because a quorum finds it slow. That costs no seat: see `novation tune status`."
+      )
         + "\n"
     }
     return lines.isEmpty ? "" : "\n" + lines.joined()

@@ -18,7 +18,7 @@ struct BlockPacer: Sendable {
     case progress
     /// PACE-7: transactions at a leader that lets more of them gather until `pauseEnd`, as far as the voters' timers allow.
     case transactions(pauseEnd: Instant)
-    /// Work that is not due before `dueAt`: queued envelopes (PACE-4), a signature (PACE-9), or whatever waits for bundles (PACE-11).
+    /// Work that is not due before `dueAt`: queued envelopes (PACE-4) or a signature (PACE-9).
     case paused(dueAt: Instant)
     /// A transaction of a client, a key generation message, a read or a hand-over.
     case urgent
@@ -48,8 +48,10 @@ struct BlockPacer: Sendable {
   /// PACE-2: a request for a proposal is waiting for work or the heartbeat.
   private(set) var isHoldingProposal: Bool = false
 
-  /// Whether `work` calls for a block now.
-  mutating func isDue(_ work: Work, in view: View, under rules: ProtocolRules, at now: Instant) -> Bool {
+  /// Whether `work` calls for a block now. `earliest` is the end of a wait for bundles, beside which the others run (PACE-11).
+  mutating func isDue(
+    _ work: Work, notBefore earliest: Instant?, in view: View, under rules: ProtocolRules, at now: Instant
+  ) -> Bool {
     if view != gatherView { (gatherView, gatherEnd, leaderWaitEnd) = (view, nil, nil) }
     var isDue: Bool = work != .none
     if let isComplete = work.isComplete, rules.gathersObservations {
@@ -71,6 +73,7 @@ struct BlockPacer: Sendable {
       let end = Mutant.has(.leaderWaitsOutInterval) ? pauseEnd : min(pauseEnd, limit)
       (dueAt, isDue) = (end, now >= end)
     }
+    if let earliest, now < earliest { (dueAt, isDue) = (earliest, false) }
     return isDue
   }
 

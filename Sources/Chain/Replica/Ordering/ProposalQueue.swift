@@ -36,9 +36,9 @@ struct ProposalQueue {
 
   /// Whether `work` calls for a block now, and whether that differs from the last answer.
   mutating func pace(
-    _ work: BlockPacer.Work, in view: View, under rules: ProtocolRules, at now: Instant
+    _ work: BlockPacer.Work, notBefore earliest: Instant?, in view: View, under rules: ProtocolRules, at now: Instant
   ) -> (isDue: Bool, hasChanged: Bool) {
-    let isDue: Bool = pacer.isDue(work, in: view, under: rules, at: now)
+    let isDue: Bool = pacer.isDue(work, notBefore: earliest, in: view, under: rules, at: now)
     defer { workTold = isDue }
     return (isDue, isDue != workTold)
   }

@@ -44,6 +44,7 @@ struct RoundTrips: Sendable {
   /// How long a delay may show in them: until it is over, and they are all replaced.
   static let memory: Instant = 2 * Instant(remembered) * interval
   private static let needed = 8
+  private static let questionsRemembered: Int = 64
   private static let factor: Instant = 10
 
   private struct Path: Sendable {
@@ -59,7 +60,8 @@ struct RoundTrips: Sendable {
   }
 
   private var paths: [Path]
-  private var askedAt: Instant?
+  /// When the latest questions left, oldest first.
+  private var questions: [Instant] = []
 
   init(validators: Int) { paths = [Path](repeating: Path(), count: validators) }
 
@@ -74,8 +76,9 @@ struct RoundTrips: Sendable {
 
   /// What to ask everybody, where it is time to.
   mutating func ask(at now: Instant) -> Echo? {
-    if let askedAt, now - askedAt < Self.interval { return nil }
-    askedAt = now
+    if let askedAt = questions.last, now - askedAt < Self.interval { return nil }
+    if questions.count == Self.questionsRemembered { questions.removeFirst() }
+    questions.append(now)
     return Echo(sent: now, measured: measured)
   }
 
@@ -99,10 +102,10 @@ struct RoundTrips: Sendable {
     return true
   }
 
-  /// The answer to what was asked at `sent`. A liar can only change what is known of itself.
+  /// The answer to what was asked at `sent`. Only a question that really left counts, so a liar can make itself look slower,
+  /// but not nearer.
   mutating func take(_ sent: Instant, from peer: ValidatorIndex, at now: Instant) {
-    guard let askedAt, paths.indices.contains(Int(peer)), sent <= askedAt, sent > paths[Int(peer)].askedAt
-    else { return }
+    guard paths.indices.contains(Int(peer)), sent > paths[Int(peer)].askedAt, questions.contains(sent) else { return }
     paths[Int(peer)].askedAt = sent
     paths[Int(peer)].times.append(now - sent)
     if paths[Int(peer)].times.count > Self.remembered { paths[Int(peer)].times.removeFirst() }

@@ -39,6 +39,16 @@ import Wire
     #expect((1..<40 * Self.ms).contains(quorum), "the slow link is not needed")
   }
 
+  @Test func `TUNE-9: a peer cannot look nearer by answering echoes that were never sent`() throws {
+    let cluster = network()
+    cluster.forge = { message, from, _ in
+      if case .echoed(let sent) = message, from == 1 { .echoed(sent - 1) } else { message }
+    }
+    cluster.run(for: 12 * Self.second)
+    let roundTrips = try #require(cluster.nodes[0].replica?.medianRoundTrips)
+    #expect(roundTrips.map { $0 != nil } == [true, false, true, true])
+  }
+
   @Test func `RTT-1: unanswered echoes are infinite, in the same seconds on every link`() {
     let cluster = network()
     cluster.run(for: 20 * Self.second)

@@ -85,6 +85,17 @@ import Tuning
     #expect(committee.passedOver == [3] && committee.tuners[0].guards.trips == 1)
   }
 
+  @Test func `TUNE-13: a leader that recovers and slows down again is passed over at once`() {
+    var committee = TunedCommittee()
+    committee.run(2)
+    for _ in 0..<3 { committee.view(of: 3, hasBlock: true) }
+    for distance: Int64 in [10, 146] {
+      committee.distances[3] = distance
+      committee.run(2)
+    }
+    #expect(committee.passedOver == [3] && committee.tuners[0].guards.trips == 1)
+  }
+
   @Test func `TUNE-13: a stall while nobody is passed over trips no guard`() {
     var committee = TunedCommittee(distances: [1, 1, 1, 1])
     committee.run(2)
