@@ -11,7 +11,7 @@ import Primitives
 
 extension Replica {
   /// The time until which this node does not propose over `parent`; nil if it need not wait.
-  func bundleWaitEnd(over parent: Digest, pace: SealingPace?, at now: Moment) -> Instant? {
+  mutating func bundleWaitEnd(over parent: Digest, pace: SealingPace?, at now: Moment) -> Instant? {
     guard consensus.leader == index, ordering.nullifiedInARow == 0, consensus.isOrdinaryView,
       !Mutant.has(.leaderIgnoresBundles)
     else { return nil }
@@ -23,7 +23,7 @@ extension Replica {
   }
 
   /// Whether a block that is not executed yet may leave a batch locked. Only its execution can tell.
-  private func mayCloseBatch(_ hash: Digest) -> Bool {
+  private mutating func mayCloseBatch(_ hash: Digest) -> Bool {
     if executor.sealing != nil { return true }
     guard let block = blocks[hash], let before = blocks.cut(of: block.header.parentHash) else { return false }
     let batches = lanes.batches(after: before, upTo: block.cut, view: block.header.view) ?? []

@@ -15,8 +15,9 @@ extension Replica {
     let parent: Digest = consensus.parentCandidate.flatMap { blocks.contains($0) ? $0 : nil } ?? blocks.target
     let pace: SealingPace? = sealingPace(over: parent)
     let waiting: BlockPacer.Work = waitingWork(over: parent, pace: pace, at: now)
+    let earliest: Instant? = bundleWaitEnd(over: parent, pace: pace, at: now)
     let (isDue, hasChanged): (Bool, Bool) = proposals.pace(
-      waiting, notBefore: bundleWaitEnd(over: parent, pace: pace, at: now), in: consensus.view,
+      waiting, notBefore: earliest, in: consensus.view,
       under: committee.protocolRules, at: now.monotonic)
     if hasChanged { ordering.stepConsensus(.work(isDue), at: now) }
     let isReleased: Bool = proposals.releasesRequest(isDue: isDue || now.monotonic >= consensus.heartbeatTime)

@@ -14,7 +14,7 @@ extension PeerMessage {
     case .blocks(let blocks): blocks.isEmpty ? self : nil
     case .certificate, .ancestorBlocks, .successions: nil
     case .splitCheckpoint, .allowance, .wantCertificates, .successorRepair: self
-    case .repair, .links: self
+    case .repair, .links, .slowLeaders: self
     case .bound(let epoch, let message): message.own(of: peer).map { .bound(epoch, $0) }
     case .readProbe, .tip, .getBlocks, .nonces, .share, .transaction, .overlay, .getState, .state, .echo, .echoed: self
     }
