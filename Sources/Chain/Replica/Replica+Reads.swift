@@ -8,13 +8,10 @@ extension Replica {
     if !reads.add(ticket) { effects.append(.refused(ticket: ticket, .backPressure)) }
   }
 
-  /// This node has voted for no block of a later view. After a restart the journal may name nothing but the floor.
+  /// No block of a later view is final by this node's vote. After a restart the journal may name nothing but the floor.
   ///
-  /// Votes to nullify are left out. They make nothing final, and on a quiet network a reader would wait a heartbeat for a block
-  /// above each view that was skipped.
-  private var highestVotedView: View {
-    max(consensus.highestBlockVoteView, consensus.voteFloor, consensus.lastStateFinalView)
-  }
+  /// Skipped views are left out, or on a quiet network a reader would wait a heartbeat for a block above each of them.
+  private var highestVotedView: View { max(consensus.highestDecisiveView, consensus.voteFloor) }
 
   /// Answers from what the journal holds: `highestVotedView` is only raised by a vote whose `persist` comes before this
   /// message leaves. A node that may have forgotten votes does not answer.

@@ -15,6 +15,17 @@ extension Consensus {
   /// Whether this node has cast a first or fallback vote for a block that it holds.
   public func hasBallot(for block: Digest) -> Bool { viewOf[block].map { own(in: $0).hasBallot(for: block) } ?? false }
 
+  /// No vote of this node has helped, or can help, to make a block of a later view final by itself. Votes to nullify cannot, and
+  /// neither can a vote in a view that is nullified.
+  public var highestDecisiveView: View {
+    var candidate = highestBlockVoteView
+    while candidate > lastFinal.view, let place = views.place(of: candidate), views.states[place].$nullification != nil
+    {
+      candidate -= 1
+    }
+    return candidate
+  }
+
   public var isAmnesiac: Bool { amnesia.isActive }
   /// No vote at or below this view but those already cast (CONS-10).
   public var voteFloor: View { floor }

@@ -111,7 +111,7 @@ public struct Consensus: Sendable {
   var halted = false
   public internal(set) var highestVotedView: View = 0
   /// The same without votes to nullify, which make no block final.
-  public internal(set) var highestBlockVoteView: View = 0
+  var highestBlockVoteView: View = 0
 
   /// A block that is settled.
   struct Anchor: Sendable {

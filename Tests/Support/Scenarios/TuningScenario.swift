@@ -143,7 +143,9 @@ private struct TuningScript: ScriptedRun {
     try reach("TUNE-9: a distant validator is passed over", seconds: 30) { witnesses(against: last) == hosts.count }
     for turn in 0..<200 {
       try pass(milliseconds: 130)
-      let isServed = simulation.read(at: hosts[turn % 3], within: 100 * Duration64.millisecond)
+      // The distant validator needs a round trip for its answers, and may then wait for a block that is under way.
+      let (reader, patience): (Int, Instant) = turn.isMultiple(of: 4) ? (last, 250) : (turn % 3, 100)
+      let isServed = simulation.read(at: hosts[reader], within: patience * Duration64.millisecond)
       try require(isServed, "TUNE-11: a skipped view delays no read", "read \(turn)")
     }
   }

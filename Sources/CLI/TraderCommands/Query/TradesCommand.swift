@@ -28,7 +28,7 @@ struct TradesCommand: AsyncParsableCommand {
     guard options.watch else {
       let path = page.narrow(RequestPath("trades", instruments[0])).with("consistency", "local")
       let api = options.socket.api
-      let timeout = Duration.ofLook(isLive: options.isLive)
+      let timeout = Duration.ofLook(isLive: false)
       return try await options.run({ try await api.readHistory(TradesDocument.self, at: path, timeout: timeout) }) {
         MarketView.trades($0.document.trades, $1)
           + PageOptions.footer(next: $0.document.next, $0.document.coverage, of: "trades", $1)

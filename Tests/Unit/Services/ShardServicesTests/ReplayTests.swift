@@ -97,7 +97,8 @@ import Testing
     let script = "read job; \(lines)[ -e \"$2/once\" ] && echo valid && read more; : > \"$2/once\""
     let runner = ReplayRunner(isBackground: true, listsClaims: true, program: ["/bin/sh", "-c", script, "sh"])
     let history = try chain.history(archive)
-    while (try? await runner.outcome(of: chain.id(3), accepted: 0, history: history)) == nil {
+    for _ in 0..<12_000 {
+      if (try? await runner.outcome(of: chain.id(3), accepted: 0, history: history)) != nil { break }
       try await Task.sleep(for: .milliseconds(5))
     }
     #expect(runner.claims == claims)

@@ -70,17 +70,15 @@ struct PendingSegments: Sendable {
 
   /// False if the node lacks the checkpoint's last block too.
   private func isConfirmed(_ checkpoint: ShardCheckpoint) async throws -> Bool {
-    let own: RawBlock?
-    do {
-      own = try await node.rawBlocks(from: checkpoint.height, limit: 1, timeout: .seconds(10)).blocks.first
-    } catch {
-      guard error.code != .unreachable else { throw error }
-      return false
+    switch try await OwnBlock(at: checkpoint.height, of: node) {
+    case .lacked: return false
+    case .notReached: throw ArchiveFault("the node has not reached block \(checkpoint.height) yet")
+    case .held(let own):
+      guard own.proposal.header.hash(chain: tip.chain) == checkpoint.header, own.stateRoot == checkpoint.stateRoot
+      else {
+        throw ArchiveFault("its blocks are not the node's")
+      }
+      return true
     }
-    guard let own else { throw ArchiveFault("the node has not reached block \(checkpoint.height) yet") }
-    guard own.proposal.header.hash(chain: tip.chain) == checkpoint.header, own.stateRoot == checkpoint.stateRoot else {
-      throw ArchiveFault("its blocks are not the node's")
-    }
-    return true
   }
 }

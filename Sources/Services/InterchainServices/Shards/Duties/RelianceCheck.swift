@@ -13,8 +13,6 @@ import Shards
 import Threshold
 
 struct RelianceCheck {
-  private static let timeout: Duration = .seconds(10)
-
   private let replay: ReplayRunner = ReplayRunner(isBackground: true, listsClaims: true)
   /// Of the undecided checkpoints that the attester has followed.
   private var reliances: [CheckpointID: AnchorReliance] = [:]
@@ -75,15 +73,12 @@ struct RelianceCheck {
       let own: ActivatedSuccession? = try await anchor.reader.read([.succession(generation)])[0]
       guard own.map({ AnchorClaim($0.succession) }) == claim else { throw refusal("a group key") }
     case .block(let height, _, _):
-      let own: RawBlock?
-      do {
-        own = try await anchor.reader.api.rawBlocks(from: height, limit: 1, timeout: Self.timeout).blocks.first
-      } catch {
-        guard error.code != .unreachable else { throw error }
+      let found = try await OwnBlock(at: height, of: anchor.reader.api)
+      if case .lacked = found {
         current?.lacked = height
         return
       }
-      guard let own, let chain = anchor.nodes.chain,
+      guard case .held(let own) = found, let chain = anchor.nodes.chain,
         AnchorClaim(own.proposal.header, chain: chain, stateRoot: own.stateRoot) == claim
       else { throw refusal("a block \(height)") }
     }
