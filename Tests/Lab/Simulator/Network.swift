@@ -135,7 +135,7 @@ extension Simulation {
   }
 
   /// Puts a message on its link. `message` is what `bytes` encode, for scripts.
-  private func carry(_ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant = 0) {
+  func carry(_ bytes: [UInt8], _ message: PeerMessage, from: Int, to: Int, after delay: Instant = 0) {
     let place = link(from, to)
     guard links[place].isConnected, links[place].cuts == 0 else { return }
     // VER-9

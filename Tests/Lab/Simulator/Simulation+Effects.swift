@@ -214,7 +214,7 @@ extension Simulation {
   }
 
   /// The verdicts of `TransactionCheck` on a batch, computed once for all nodes.
-  private func checked(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) -> [TransactionInput] {
+  func checked(_ batch: Digest, _ transactions: [[UInt8]], _ rules: ProtocolRules) -> [TransactionInput] {
     if let known = verified[batch] { return known }
     let inputs: [TransactionInput] = transactions.map {
       TransactionCheck.run($0, chain: chain, scheme: options.signatures, rules: rules)

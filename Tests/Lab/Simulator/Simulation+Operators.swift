@@ -4,7 +4,7 @@
 package import Clearing
 import Execution
 package import Governance
-import Primitives
+package import Primitives
 import Replica
 import Sodium
 

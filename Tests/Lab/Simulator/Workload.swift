@@ -2,7 +2,7 @@
 
 package import Clearing
 import Execution
-import Primitives
+package import Primitives
 import Replica
 package import Sodium
 import Wire

@@ -1,6 +1,7 @@
 // Checks of a leader's wait for share bundles (PACE-11 of docs/spec/protocol/blocks.md), on links that are long enough for it to matter.
 
 public import Simulator
+import Clearing
 import Consensus
 import Execution
 import Gossip

@@ -62,7 +62,7 @@ final class ElectionStage: ScriptedRun {
     case .lost: break
     case .delayed(let delay):
       isResending = true
-      simulation.launch(message.wireBytes, message, from: from, to: to, after: delay)
+      simulation.carry(message.wireBytes, message, from: from, to: to, after: delay)
       isResending = false
     case .forced(let delay):
       simulation.electionChecker.sees(message.wireBytes, message, from: hosts[from], to: to)

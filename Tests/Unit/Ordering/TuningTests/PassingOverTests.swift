@@ -7,7 +7,7 @@ import Tuning
 @Suite struct PassingOverTests {
   @Test func `TUNE-9: a peer becomes slow above three round trips, and stays so down to two`() {
     var committee = TunedCommittee()
-    let verdicts = [35, 36, 26, 25, 35].map { distance in
+    let verdicts = [35, 36, 26, 25, 35].map { (distance: Int64) in
       committee.distances[3] = distance
       committee.run(2)
       return committee.passedOver
