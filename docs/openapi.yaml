@@ -8508,10 +8508,10 @@ components:
         profile:
           $ref: "#/components/schemas/TuningSettings"
         features:
-          description: "Measured in both modes. Null on an observer, and during a validator's first second. `roundTrip` is the time until a quorum has answered an echo, in microseconds, and 0 while that is unknown. `volatility` is a percentage of the volatility that margins assume, from 100 to 400."
-          type: [object, "null"]
-          additionalProperties:
-            type: integer
+          description: "Measured in both modes. Null on an observer, and during a validator's first second."
+          oneOf:
+            - $ref: "#/components/schemas/TuningFeatures"
+            - type: "null"
         guard:
           description: "Null unless a guard keeps this validator from naming leaders."
           oneOf:
@@ -8531,6 +8531,16 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/TuningLeader"
+    TuningFeatures:
+      type: object
+      required: [roundTrip, volatility]
+      properties:
+        roundTrip:
+          description: "The time until a quorum has answered an echo, in microseconds; 0 while that is unknown."
+          type: integer
+        volatility:
+          description: "A percentage of the volatility that margins assume, from 100 to 400."
+          type: integer
     TuningGuard:
       type: object
       required: [reason, remainingSeconds]

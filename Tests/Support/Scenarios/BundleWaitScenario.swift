@@ -51,6 +51,15 @@ public enum BundleWaitScenario: CaseIterable, Sendable {
   }
 
   private static func loseBundles(on stage: SealingStage) throws {
+    // A lane that was late at the start needs proofs for many views, and its own voter's timer is short for those.
+    while stage.hosts.contains(where: { host in
+      !(0..<4).allSatisfy { host.process?.replica.lanes.isInGoodStanding($0) == true }
+    }) {
+      try stage.require(stage.simulation.now < 120 * Duration64.second, "D5: lanes regain their standing")
+      stage.simulation.submit(stage.simulation.transaction(by: stage.maker, [.cancel(.all)]), to: stage.hosts[1])
+      try stage.pass(milliseconds: 100)
+    }
+    try stage.pass(milliseconds: 1_000)
     stage.simulation.isBlocked = { [unowned simulation = stage.simulation] from, _, message in
       if case .consensus(.vote(let vote)) = message, vote.kind == .first, vote.block == nil {
         simulation.violate("PACE-11: a leader proposes before its voters give up", "node \(from) in view \(vote.view)")

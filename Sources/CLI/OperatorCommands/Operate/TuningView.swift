@@ -13,11 +13,11 @@ struct TuningView {
     let interval = report.profile.pauseMicroseconds
     facts.add("block interval", interval == 0 ? "none" : Self.milliseconds(interval))
     guard report.validator else { return facts.render(style: style) + "\nAn observer measures and tunes nothing.\n" }
-    let quorum = report.features?["roundTrip"] ?? 0
+    let quorum = report.features?.roundTrip ?? 0
     if report.leaders.count > 1 {
       facts.add("round trip to a quorum", quorum == 0 ? "not measured yet" : Self.milliseconds(quorum))
     }
-    facts.add("volatility", report.features?["volatility"].map { "\($0) % of what margins assume" })
+    facts.add("volatility", report.features.map { "\($0.volatility) % of what margins assume" })
     if let guardText { facts.add("guard", TextTable.Cell(guardText, .yellow)) }
     return facts.render(style: style) + "\n" + leaders(style)
   }

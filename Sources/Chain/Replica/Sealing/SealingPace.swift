@@ -38,8 +38,13 @@ struct SealingPace {
   /// PACE-11: whether a batch is locked, a block of the unordered batches would not open it, and more bundles may be on their way.
   func expectsBundles(in lanes: borrowing Lanes, beyond cut: LaneCut, at wall: Timestamp) -> Bool {
     guard let lock = status.batch?.lock, (wall.subtracting(lock.time) ?? .max) < Self.freshLockAge else { return false }
+    // The next cut cannot name the newest batches of a lane that needs proofs (D5).
     let unordered = lanes.countLanes(
-      beyond: cut, holdingAny: { $0.transactions.contains { BundleEntry.isOne($0, forBatchClosedAt: lock.height) } })
+      beyond: cut,
+      holdingAny: { batch in
+        lanes.isInGoodStanding(batch.lane)
+          && batch.transactions.contains { BundleEntry.isOne($0, forBatchClosedAt: lock.height) }
+      })
     return unordered < status.bundlesMissing
   }
 

@@ -17,6 +17,13 @@ package struct TuningDocument: Codable, Sendable {
     package let pauseMicroseconds: Int64
   }
 
+  package struct Features: Codable, Sendable {
+    /// The time until a quorum has answered an echo, in microseconds; 0 while that is unknown.
+    package let roundTrip: Int64
+    /// A percentage of the volatility that margins assume, from 100 to 400.
+    package let volatility: Int64
+  }
+
   package struct Guard: Codable, Sendable {
     /// - Values: nullifiedViews, leaderKeepsUp
     package let reason: String
@@ -38,10 +45,8 @@ package struct TuningDocument: Codable, Sendable {
   /// - Values: heuristic, online
   package let mode: String
   package let profile: Settings
-  /// Measured in both modes. Null on an observer, and during a validator's first second. `roundTrip` is the time until a
-  /// quorum has answered an echo, in microseconds, and 0 while that is unknown. `volatility` is a percentage of the volatility
-  /// that margins assume, from 100 to 400.
-  @Nullable package var features: [String: Int64]?
+  /// Measured in both modes. Null on an observer, and during a validator's first second.
+  @Nullable package var features: Features?
   /// Null unless a guard keeps this validator from naming leaders.
   @Nullable package var `guard`: Guard?
   /// Changes of `profile.number` since the node started.
@@ -70,7 +75,7 @@ package struct TuningDocument: Codable, Sendable {
     }
     guard validator else { return }
     features = tuner.volatility.map {
-      ["roundTrip": (tuner.quorumRoundTrip ?? 0) / Duration64.microsecond, "volatility": $0]
+      Features(roundTrip: (tuner.quorumRoundTrip ?? 0) / Duration64.microsecond, volatility: $0)
     }
     self.guard = tuner.guards.state(at: now).map { reason, until in
       Guard(reason: reason.rawValue, remainingSeconds: (until - now + Duration64.second - 1) / Duration64.second)

@@ -46,7 +46,9 @@ import Testing
     Network(testDescription: "1 ms, an interval, loaded", delay: { _, _ in 1 }, ordersPerSecond: 100, interval: 25),
     Network(testDescription: "1 ms, a long interval", delay: { _, _ in 1 }, ordersPerSecond: 10, interval: 100),
     Network(testDescription: "50 ms, a shorter interval", delay: { _, _ in 50 }, ordersPerSecond: 40, interval: 25),
-    Network(testDescription: "one far and passed over", delay: oneFar, ordersPerSecond: 20, passedOver: [3]),
+    Network(
+      testDescription: "one far and passed over", delay: { max($0, $1) == 3 ? 73 : 5 }, ordersPerSecond: 20,
+      passedOver: [3]),
   ]
 
   @Test(arguments: TestVolume.choose(quick: [1, 3, 6, 8, 12, 15].map { networks[$0] }, full: networks))
