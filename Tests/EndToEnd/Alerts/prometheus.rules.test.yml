@@ -235,6 +235,7 @@ tests:
       - { series: 'novation_tuning_passed_over{job="novation",instance="b",validator="tokyo"}', values: '1x40' }
     alert_rule_test:
       - { eval_time: 20m, alertname: NovationViewsSkipped, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationLeaderPassedOver, exp_alerts: [] }
       - eval_time: 20m
         alertname: NovationLeaderPassedOver
         exp_alerts:
