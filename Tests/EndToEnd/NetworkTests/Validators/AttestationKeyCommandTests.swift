@@ -33,7 +33,7 @@ extension NetworkTests {
       try succeed(
         run(
           "genesis create \(folder.path("node/genesis.json")) --name one --network test --custodian vault "
-            + "--listing-authority vault --validator one=\(made.json["publicKey"].text)@one.invalid:7470"))
+            + "--no-sealing --listing-authority vault --validator one=\(made.json["publicKey"].text)@one.invalid:7470"))
       let genesis = try #require(JSON.parse(folder.read("node/genesis.json")))
       let sections: [String: JSON] = [
         "custody": .object(["sources": .array([.string("bank")])]), "keys": .object(["epochBlocks": .number(0)]),
