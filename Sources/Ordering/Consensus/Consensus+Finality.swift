@@ -76,11 +76,12 @@ extension Consensus {
       block.validateAsked = true
       block.isFinal = true
     }
-    lastFinal = Anchor(hash: hash, header: proposal.header, proposal: proposal, root: block.root)
+    let finality = block.finality ?? target
+    lastFinal = Anchor(hash: hash, header: proposal.header, proposal: proposal, root: block.root, finality: finality)
     if let root = block.root { note(root: root, at: proposal.header.height) }
     statistics.blocksFinal += 1
     if block.isCandidate { statistics.electedFinals += 1 }
-    effects.append(.final(block: hash, block.finality ?? target))
+    effects.append(.final(block: hash, finality))
   }
 
   /// CONS-8: Q signed the state after this block; everything below is the host's from now on.
@@ -166,7 +167,7 @@ extension Consensus {
       block.notarizedTold = true
       block.verdict = .available(omission: false)
     }
-    lastFinal = Anchor(hash: hash, header: header, proposal: proposal, root: held(hash)?.root)
+    lastFinal = Anchor(hash: hash, header: header, proposal: proposal, root: held(hash)?.root, finality: certificate)
     if ($finalTarget?.value.view ?? 0) <= header.view { finalTarget = nil }
     raiseAmnesicFloor(&effects)
     markDirty(from: header.view)

@@ -6,10 +6,16 @@ extension Consensus {
   /// Without progress for this long, everything that could be lost is sent again.
   var standstillPatience: Instant { max(10 * repairDelay, settings.standstillMin) }
 
+  /// FORK-1: a higher certificate may belong to another history, and would hide this one from the peers that follow it.
+  private var ownFinality: Certificate? {
+    highestFinalView > lastFinal.view ? lastFinal.finality ?? highestFinal : highestFinal
+  }
+
   func status(for peer: ValidatorIndex?) -> Status {
-    Status(
+    let finality = ownFinality
+    return Status(
       view: view, floor: floor, finalView: lastFinal.view, stateFinalView: head.view, entry: entry,
-      highestFinal: highestFinal == entry ? nil : highestFinal, bootId: bootId,
+      highestFinal: finality == entry ? nil : finality, bootId: bootId,
       latestVote: peer.flatMap { peers[Int($0)].latestVote }, amnesiac: amnesia.isActive)
   }
 

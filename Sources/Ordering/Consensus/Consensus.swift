@@ -119,6 +119,8 @@ public struct Consensus: Sendable {
     @Indirect var header: Header
     @Boxed var proposal: Proposal?
     var root: Digest?
+    /// The certificate that made it final, which may be a descendant's. Only kept for the last final block.
+    @Boxed var finality: Certificate?
 
     var view: View { $header.value.view }
     var height: Height { $header.value.height }
@@ -152,6 +154,7 @@ public struct Consensus: Sendable {
     if let certificate = recovered.head?.certificate {
       entry = certificate
       highestFinal = certificate
+      lastFinal.finality = certificate
       view = certificate.view + 1
     } else {
       view = head.view + 1

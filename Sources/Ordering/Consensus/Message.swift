@@ -76,7 +76,7 @@ public struct Status: WireCodable, Hashable, Sendable {
   public var stateFinalView: View
   /// Highest certificate held: the proof of `view`.
   public var entry: Certificate?
-  /// Highest proof of finality held.
+  /// The proof that its last final block is final; nil if that is `entry`. Without such a block, the highest proof held.
   public var highestFinal: Certificate?
   public var bootId: UInt64
   /// The receiver's latest vote held: it reminds a restarted node of what it signed.
