@@ -6,7 +6,6 @@ import asyncio
 import contextlib
 import json
 import os
-import signal
 import subprocess
 import sys
 import time
@@ -199,8 +198,7 @@ def write_page(files: list[Path]) -> None:
 
 def main() -> None:
     options = parse_options()
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     try:
         if options.write_page:
             write_page(options.write_page)

@@ -5,7 +5,6 @@ Fails if a run fails or the checkout lets prices go stale, but not because a tar
 
 import argparse
 import os
-import signal
 import subprocess
 import sys
 import textwrap
@@ -210,8 +209,7 @@ def compare(options: argparse.Namespace) -> None:
 
 def main() -> int:
     options = parse_options()
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     try:
         compare(options)
     except (BenchError, OSError, ValueError, subprocess.CalledProcessError) as error:

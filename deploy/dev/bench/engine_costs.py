@@ -8,7 +8,6 @@ import argparse
 import asyncio
 import contextlib
 import os
-import signal
 import statistics
 import sys
 from collections.abc import Awaitable, Callable
@@ -150,8 +149,7 @@ def main() -> None:
     options = parser.parse_args()
     if options.rounds < 1:
         parser.error("--rounds must be at least 1")
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     try:
         systems.require_disk(options.dir)
         compare(options.old.resolve(), options.new.resolve(), options.rounds, options.dir.resolve())

@@ -5,7 +5,6 @@ import argparse
 import asyncio
 import json
 import resource
-import signal
 import sys
 from pathlib import Path
 
@@ -132,8 +131,7 @@ def measure(options: argparse.Namespace) -> Figures:
 
 def main() -> None:
     options = parse_options()
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
     try:

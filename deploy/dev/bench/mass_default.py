@@ -5,7 +5,6 @@ import argparse
 import asyncio
 import contextlib
 import json
-import signal
 import sys
 import time
 from dataclasses import dataclass
@@ -185,8 +184,7 @@ async def measure(house: Population, is_moving: bool) -> Figures:
 
 def main() -> None:
     options = parse_options()
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     words = f"--validators={options.validators}", f"--clock-start={CLOCK_START}"
     variables = {"NOVATION_PROCESSORS": PROCESSORS[options.layout]}
     try:

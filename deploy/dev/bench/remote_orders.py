@@ -7,7 +7,6 @@ Verified and unverified orders alternate. The medians are printed as JSON, in mi
 import argparse
 import json
 import os
-import signal
 import statistics
 import sys
 import tempfile
@@ -66,8 +65,7 @@ def main() -> None:
     options = parser.parse_args()
     if options.pairs < 1:
         parser.error("--pairs must be at least 1")
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     executable = options.executable.resolve()
     words = (f"--validators={options.validators}", "--trading", f"--clock-start={CLOCK_START}")
     try:

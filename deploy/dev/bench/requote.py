@@ -8,7 +8,6 @@ as JSON.
 import argparse
 import asyncio
 import json
-import signal
 import sys
 import tempfile
 import time
@@ -96,8 +95,7 @@ def main() -> None:
     options = parser.parse_args()
     if options.seconds < 1:
         parser.error("--seconds must be at least 1")
-    for number in systems.STOP_SIGNALS:
-        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    systems.exit_on_stop_signals()
     executable, words = options.executable.resolve(), ("--validators=1", "--trading", f"--clock-start={CLOCK_START}")
     try:
         say(f"    listing {len(OPTIONS):,} options")

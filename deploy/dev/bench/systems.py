@@ -92,6 +92,12 @@ def script_figures(script: str, executable: Path, parent: Path, *options: str) -
     return dict(json.loads(output))
 
 
+def exit_on_stop_signals() -> None:
+    """An exit unwinds the stack, and so stops the networks that were started."""
+    for number in STOP_SIGNALS:
+        signal.signal(number, lambda received, _: sys.exit(128 + received))
+
+
 @contextlib.contextmanager
 def uninterrupted() -> Iterator[None]:
     """Keeps a second ^C from cutting the clean-up short. Child processes inherit the mask."""
