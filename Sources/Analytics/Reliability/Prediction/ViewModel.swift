@@ -34,6 +34,8 @@ struct ViewModel {
   /// CONS-17 and CONS-16.
   private static let stateVoteWaitMax: Instant = 10 * Duration64.millisecond
   private static let relayWaitMax: Instant = 50 * Duration64.millisecond
+  /// TUNE-11: after this many views without a block, no leader is passed over.
+  private static let emptyViewsMax: Int = 2
 
   private var view: Int
   /// When each validator entered the view.
@@ -69,7 +71,8 @@ struct ViewModel {
     let leader: Int = conditions.leaders[view % conditions.leaders.count]
     view += 1
     if conditions.holdsForInterval { holdOrders(conditions) }
-    let isSkipped = conditions.isSilent[leader] || conditions.passedOver.contains(leader) && nullifiedInARow < 2
+    let isPassedOver = conditions.passedOver.contains(leader) && nullifiedInARow < Self.emptyViewsMax
+    let isSkipped = conditions.isSilent[leader] || isPassedOver
     let proposed: Instant = isSkipped ? never : due(at: leader, isLeader: true, conditions)
     let ballots: [Ballot] = firstVotes(on: leader, proposed: proposed, isSkipped: isSkipped, conditions)
     guard let closed: Instant = ballots.lazy.map(\.cast).filter({ $0 < never }).max() else { return nil }

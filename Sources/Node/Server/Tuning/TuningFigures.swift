@@ -7,10 +7,12 @@ import Tuning
 
 struct TuningFigures: Sendable {
   private let report: TuningDocument
+  private let isLearning: Bool
   private let viewsPassedOver: UInt64
 
   init(_ replica: borrowing Replica) {
     report = TuningDocument(replica, at: Clock.monotonic)
+    isLearning = replica.tuner.isLearning
     viewsPassedOver = replica.tuner.viewsPassedOver
   }
 
@@ -32,6 +34,4 @@ struct TuningFigures: Sendable {
       .counter("novation_views_passed_over_total", "Nullified views whose leader was passed over."),
       Double(viewsPassedOver))
   }
-
-  private var isLearning: Bool { report.mode == "online" }
 }

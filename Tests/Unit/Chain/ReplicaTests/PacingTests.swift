@@ -113,5 +113,8 @@ import Wire
     #expect(Transaction.soleActionTag(of: cluster.transaction(100, [transfer])) == .transfer)
     #expect(Transaction.soleActionTag(of: cluster.transaction(100, [transfer, transfer])) == nil)
     #expect((0..<120).allSatisfy { Transaction.soleActionTag(of: Array(bytes.prefix($0))) == nil })
+    let named = Transaction(
+      chain: .zero, signer: Cluster.key(100), nonce: 1, expiry: 1, clientID: 7, actions: [transfer])
+    #expect(Transaction.soleActionTag(of: named.wireBytes) == .transfer)
   }
 }
