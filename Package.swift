@@ -189,7 +189,7 @@ area("Node") {
   module("Reports", uses: ["Node"])
   // Doctor, backup, restore and prune
   module("Maintenance", uses: ["Client", "Node"], .unoptimised)
-  tests("Node", uses: ["EngineFixtures"])
+  tests("Node", uses: ["EngineFixtures", "ReplicaCluster"])
 }
 area("Services") {
   // What all services share: failover, the chain's time, health and the watchdog

@@ -6,9 +6,9 @@ extension Consensus {
   /// Without progress for this long, everything that could be lost is sent again.
   var standstillPatience: Instant { max(10 * repairDelay, settings.standstillMin) }
 
-  /// FORK-1: a higher certificate may belong to another history, and would hide this one from the peers that follow it.
+  /// FORK-1: the certificate of another block may belong to another history, and would hide this one from the peers that follow it.
   private var ownFinality: Certificate? {
-    highestFinalView > lastFinal.view ? lastFinal.finality ?? highestFinal : highestFinal
+    $highestFinal?.value.block == lastFinal.hash ? highestFinal : lastFinal.finality ?? highestFinal
   }
 
   func status(for peer: ValidatorIndex?) -> Status {

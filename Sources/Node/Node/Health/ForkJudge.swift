@@ -3,16 +3,16 @@
 // Final blocks form one chain, whose views ascend. So a valid certificate conflicts with a ledger that has passed its view without
 // its block, or that has another block at one of the heights below it.
 
-import Consensus
-import Execution
-import Ledger
+package import Consensus
+package import Execution
+package import Ledger
 import Primitives
-import Replica
-import Sodium
+package import Replica
+package import Sodium
 import Wire
 
 /// Two certificates that cannot both belong to one chain, as they are saved.
-struct ForkEvidence: Codable, Sendable {
+package struct ForkEvidence: Codable, Sendable {
   struct Side: Codable, Sendable {
     let view: UInt64
     /// The hash of the certified block.
@@ -35,24 +35,31 @@ struct ForkEvidence: Codable, Sendable {
 
   let chainId: String
   /// The ledger's block at this height is not part of the other history. The two may have parted earlier.
-  let height: UInt64
+  package let height: UInt64
   let ours: Side
   let theirs: Side
 }
 
 /// Reads the ledger, so it does not belong on the host's loop.
-struct ForkJudge: Sendable {
+package struct ForkJudge: Sendable {
   /// How far a stored block is followed to the descendant that made it final.
   private static let descendantsMax: Int = 256
 
-  let store: any LedgerStore
+  private let store: any LedgerStore
   /// The final blocks above the ledger, oldest first.
-  let uncommitted: [FinalBlock]
-  let committee: Committee
-  let scheme: SignatureScheme
+  private let uncommitted: [FinalBlock]
+  private let committee: Committee
+  private let scheme: SignatureScheme
+
+  package init(store: any LedgerStore, uncommitted: [FinalBlock], committee: Committee, scheme: SignatureScheme) {
+    self.store = store
+    self.uncommitted = uncommitted
+    self.committee = committee
+    self.scheme = scheme
+  }
 
   /// Nil if the claim agrees with the ledger or is not proven, or if the ledger cannot tell.
-  func evidence(in claim: FinalityClaim) -> ForkEvidence? {
+  package func evidence(in claim: FinalityClaim) -> ForkEvidence? {
     // Signatures come last, because nearly every claim is true.
     let conflict = claim.headers.isEmpty ? conflict(with: claim.certificate) : conflict(with: claim.headers)
     guard let conflict, isProven(claim), let ours = ownSide(from: conflict) else { return nil }
@@ -88,6 +95,8 @@ struct ForkJudge: Sendable {
     else { return nil }
     // Each block takes at least one view. Unless views were skipped, the search ends at this bound.
     var low = max(first, high.subtracting(newest.view - certificate.view) ?? 0)
+    // A ledger may begin with the genesis, which has no header.
+    if low == first, block(at: first) == nil { low += 1 }
     var next = low
     while true {
       guard let header = block(at: next)?.proposal.header else { return nil }

@@ -27,10 +27,7 @@ import Testing
   @Test func `FORK-1 a status proves the node's own history after it has heard of another`() throws {
     var (short, long) = (Bench(), Bench())
     let own = finalise(1, on: &short)
-    let other = long.hash(long.proposal(view: 3))
-    for kind in [VoteKind.first, .finalize] {
-      for voter in long.others { long.hear(kind, voter, 3, other) }
-    }
+    let other = finalise(3, on: &long)
     let heard = try #require(long.node.highestFinalCertificate)
     short.step(.message(from: short.others[0], .certificate(heard)))
     try #require(short.node.highestFinalCertificate?.block == other && short.node.lastFinalHash == own)
