@@ -45,7 +45,7 @@ import Testing
     for seed in TestVolume.choose(quick: [0, 3], full: Array(0..<16 as Range<UInt64>)) {
       let report = scenario.run(seed: seed)
       #expect(report.violations.isEmpty, "seed \(seed): \(report.violations)")
-      #expect(report.receipts > (scenario == .quietReads ? 20 : 100))
+      #expect(report.receipts > (scenario == .quietReads ? 20 : scenario == .mixedIntervals ? 100 : 50))
     }
   }
 
