@@ -6,7 +6,8 @@ extension Consensus {
   /// Without progress for this long, everything that could be lost is sent again.
   var standstillPatience: Instant { max(10 * repairDelay, settings.standstillMin) }
 
-  /// FORK-1: the certificate of another block may belong to another history, and would hide this one from the peers that follow it.
+  /// The proof of the last final block. After a fork, a higher certificate may be the other side's, whose validators would then
+  /// see no conflict (FORK-1).
   private var ownFinality: Certificate? {
     $highestFinal?.value.block == lastFinal.hash ? highestFinal : lastFinal.finality ?? highestFinal
   }

@@ -23,6 +23,7 @@ import Testing
     try #require(long.run(for: 30 * Duration64.second) { long.nodes[1].proven >= 6 })
     let (foreign, own) = (try lastClaim(of: short), try lastClaim(of: long))
     try #require(long.run(for: 120 * Duration64.second) { long.nodes[1].proven >= 60 })
+    // With this many views without a block, the search for either certificate begins at the genesis.
     let skipped = try lastClaim(of: long).certificate.view - long.nodes[1].proven
     try #require(skipped > max(foreign.certificate.view, own.certificate.view))
 
