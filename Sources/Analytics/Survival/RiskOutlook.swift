@@ -135,13 +135,16 @@ private struct MovedPortfolio {
 }
 
 extension Portfolio.Levels {
+  /// Nil for a level that the protocol version in force does not have.
+  public func amount(of level: RiskOutlook.Level) -> Amount? {
+    switch level {
+    case .initial: initial
+    case .maintenance: maintenance
+    case .stop: stop
+    }
+  }
+
   fileprivate func buffer(above level: RiskOutlook.Level) -> Double? {
-    let amount: Amount? =
-      switch level {
-      case .initial: initial
-      case .maintenance: maintenance
-      case .stop: stop
-      }
-    return amount.map { Double(equity) - Double($0) }
+    amount(of: level).map { Double(equity) - Double($0) }
   }
 }

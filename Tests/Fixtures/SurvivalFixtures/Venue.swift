@@ -103,17 +103,17 @@ final class Venue {
   }
 
   /// A round on which all validators agree.
-  func publish(after pause: Int64 = second, underlyings: [UnderlyingID] = [0, 1]) {
+  func publish(after pause: Int64 = second, underlyings: [UnderlyingID] = [0, 1], indices: [Double] = Venue.indices) {
     time += pause
     let surfaces = house.openExpiries(at: house.marketTime(at: time)).filter { underlyings.contains($0.underlying) }.map
     {
       SurfaceQuote(
-        underlying: $0.underlying, expiry: $0.expiry, forward: usd(Self.indices[Int($0.underlying)]),
+        underlying: $0.underlying, expiry: $0.expiry, forward: usd(indices[Int($0.underlying)]),
         volatilities: Self.smile.map { volatility + $0 })
     }
     let observation = Observation(
       round: house.round(at: time),
-      prices: underlyings.map { IndexQuote(underlying: $0, price: usd(Self.indices[Int($0)])) }, surfaces: surfaces)
+      prices: underlyings.map { IndexQuote(underlying: $0, price: usd(indices[Int($0)])) }, surfaces: surfaces)
     block(Self.validators.map { ($0, .observe(observation)) })
   }
 

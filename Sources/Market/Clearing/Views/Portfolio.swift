@@ -37,6 +37,13 @@ public struct Portfolio: Sendable {
     public let maintenance: Amount
     /// Nil before version 4.
     public let stop: Amount?
+
+    init(_ statement: Requirement) {
+      equity = statement.equity
+      initial = statement.initial
+      maintenance = statement.maintenance
+      stop = statement.stop
+    }
   }
 
   /// The volatility shocks of the margin scenarios (rule 21).
@@ -52,8 +59,8 @@ public struct Portfolio: Sendable {
   public let exposures: [Exposure]
 
   /// The scratch engine of an `AccountExcerpt`, and the account's index in it.
-  private var house: ClearingHouse
-  private let account: AccountIndex
+  private(set) var house: ClearingHouse
+  let account: AccountIndex
   /// The rounds that every move starts from.
   private var feeds: [(key: FeedKey, record: FeedRecord)]
 
@@ -108,10 +115,7 @@ public struct Portfolio: Sendable {
   /// The levels after such a move. The other underlyings stay wherever this copy has last moved them.
   public mutating func levels(of exposure: Exposure, spot: Int64) -> Levels {
     move(exposure, by: spot)
-    let statement = house.market.portfolios.statement(account)
-    return Levels(
-      equity: statement.equity, initial: statement.initial,
-      maintenance: statement.maintenance, stop: statement.stop)
+    return Levels(house.market.portfolios.statement(account))
   }
 
   /// What is quick to find after such a move, because it needs no price between the scenarios (MARGIN-2). `value` is the cash and
