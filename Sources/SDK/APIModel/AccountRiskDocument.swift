@@ -184,6 +184,72 @@ public struct AccountRiskDocument: Codable, Sendable {
     }
   }
 
+  /// The first expiry of the account's positions, in any underlying.
+  public struct NextExpiry: Codable, Sendable {
+    /// Its name, such as 27MAR26.
+    public var expiry: String
+    /// In market time, like `fadesAt`.
+    public var expiresAt: TimeText
+    /// In real seconds, like `secondsToFade`. Each is zero once its time has come.
+    public var secondsToExpiry: Int64
+    /// The start of the settlement window. From then on the expiring contracts hedge less and less, so the margins move
+    /// towards those of `after`.
+    public var fadesAt: TimeText
+    public var secondsToFade: Int64
+    /// Null if a price is missing, and while the node computes the first outlook for this expiry.
+    @Nullable public var after: AfterExpiry?
+
+    public init(
+      expiry: String, expiresAt: String, secondsToExpiry: Int64, fadesAt: String, secondsToFade: Int64,
+      after: AfterExpiry?
+    ) {
+      self.expiry = expiry
+      self.expiresAt = expiresAt
+      self.secondsToExpiry = secondsToExpiry
+      self.fadesAt = fadesAt
+      self.secondsToFade = secondsToFade
+      self.after = after
+    }
+  }
+
+  /// The account once an expiry has settled, if prices and volatilities stay as they are. It is computed with the outlooks, so
+  /// it can be some seconds old.
+  public struct AfterExpiry: Codable, Sendable {
+    public var equity: DecimalText
+    /// From the highest down.
+    public var levels: [Level]
+    /// For each of the account's `underlyings`.
+    public var deltas: [Delta]
+    /// The lowest level that equity would be below, or null if there is none. It also covers the last moment before the
+    /// expiry, when the margins can be higher than in `levels`.
+    @Nullable public var breach: Level?
+    /// The state that it was computed from.
+    public var height: UInt64
+    /// True if the account or the prices have changed since, and the node is still computing the next outlook.
+    public var isOutdated: Bool
+
+    public init(equity: String, levels: [Level], deltas: [Delta], breach: Level?, height: UInt64, isOutdated: Bool) {
+      self.equity = equity
+      self.levels = levels
+      self.deltas = deltas
+      self.breach = breach
+      self.height = height
+      self.isOutdated = isOutdated
+    }
+  }
+
+  /// The sum over the positions in one underlying.
+  public struct Delta: Codable, Sendable {
+    public var underlying: String
+    /// In units of the underlying.
+    public var delta: DecimalText
+
+    public init(underlying: String, delta: String) {
+      self.underlying = underlying
+      self.delta = delta
+    }
+  }
+
   /// A market maker has thousands of orders, so only this many of each kind are listed.
   public static let ordersMax: Int = 200
 
@@ -194,6 +260,8 @@ public struct AccountRiskDocument: Codable, Sendable {
   public var margin: MarginDocument
   /// From the highest down. Before protocol version 4 there is no stop level.
   public var levels: [Level]
+  /// Absent if the account has no position.
+  public var nextExpiry: NextExpiry?
   /// The sum over the positions that have a mark.
   public var unrealised: DecimalText
   /// Null while the history index is off or behind, and for a pool.
@@ -212,8 +280,9 @@ public struct AccountRiskDocument: Codable, Sendable {
   public var consistency: ConsistencyText
 
   public init(
-    account: String, cash: String, value: String, margin: MarginDocument, levels: [Level], unrealised: String,
-    profit: Profit?, underlyings: [Underlying], positions: [Position], orders: [OrderDocument], orderCount: Int,
+    account: String, cash: String, value: String, margin: MarginDocument, levels: [Level], nextExpiry: NextExpiry?,
+    unrealised: String, profit: Profit?, underlyings: [Underlying], positions: [Position], orders: [OrderDocument],
+    orderCount: Int,
     triggers: [TriggerDocument], triggerCount: Int, height: UInt64, stateRoot: String, consistency: String
   ) {
     self.account = account
@@ -221,6 +290,7 @@ public struct AccountRiskDocument: Codable, Sendable {
     self.value = value
     self.margin = margin
     self.levels = levels
+    self.nextExpiry = nextExpiry
     self.unrealised = unrealised
     self.profit = profit
     self.underlyings = underlyings
@@ -232,5 +302,12 @@ public struct AccountRiskDocument: Codable, Sendable {
     self.height = height
     self.stateRoot = stateRoot
     self.consistency = consistency
+  }
+}
+
+extension AccountRiskDocument {
+  /// Whether an index or a position's mark is missing.
+  public var lacksPrice: Bool {
+    underlyings.contains { $0.index == nil } || positions.contains { $0.markPrice == nil }
   }
 }

@@ -33,6 +33,7 @@ READ_PAGE = """(() => {
     tiles: Object.fromEntries([...document.querySelectorAll('#tiles > div')].map(tile => texts(tile.children))),
     levels: rows('#levels'), positions: rows('#positions'), orders: rows('#orders'), stops: rows('#stops'),
     limits: rows('.limits'), greeks: rows('.greeks'), chain: rows('.chain'),
+    expiry: rows('#expiry'), deltas: rows('#expiry-deltas'), warnings: texts(document.querySelectorAll('#warnings li')),
     lines: document.querySelectorAll('polyline').length,
   }
 })()"""
@@ -218,6 +219,48 @@ class AccountPageTests(unittest.TestCase):
         self.browser.expect("a refresh", "performance.getEntriesByType('resource').length > 0")
         requests = self.browser.evaluate("performance.getEntriesByType('resource').map(entry => entry.name)")
         self.assertEqual({request.partition("?")[0] for request in requests}, {self.url + "/account"})
+
+    def test_the_document_the_screen_and_the_page_warn_of_an_expiring_hedge(self) -> None:
+        self.hold_prices()
+        trader = self.net.new_account("alice", self.client, 50_000)
+        self.assertIsNone(self.client.account_risk(trader.account).next_expiry)
+        self.trade(trader, {"BTC-1APR26-95000-C": Decimal(5), FUTURE: Decimal(-5)})
+
+        def current_figures() -> Any:
+            risk = self.client.account_risk(trader.account)
+            after = risk.next_expiry.after if risk.next_expiry else None
+            return (risk, risk.next_expiry, after) if after and not after.is_outdated else None
+
+        risk, expiry, after = until(current_figures, "the figures after the expiry")
+        self.assertTrue(all(level.buffer > 0 for level in risk.levels))
+        self.assertEqual((expiry.expiry, expiry.document["fadesAt"]), ("1APR26", "2026-04-01T07:30:00Z"))
+        self.assertEqual(expiry.seconds_to_expiry - expiry.seconds_to_fade, 1800)
+        # Each call pays 5,000, and the futures were sold at their mark.
+        self.assertEqual(after.equity, risk.cash + 25_000)
+        self.assertEqual([level.amount for level in after.levels[:2]], [96_250, 75_125])
+        self.assertEqual([(row.underlying, row.delta) for row in after.deltas], [("BTC", -5)])
+        self.assertEqual((after.breach.level, after.breach.buffer), ("maintenance", after.equity - 75_125))
+
+        watch = ("query", "account", trader.account, "--watch", "--count", "1", "--socket", self.net.socket)
+        screen = " ".join(self.net.command(*watch).split())
+        self.assertIn("below the maintenance margin: expiring hedges fade from 2026-04-01T07:30:00Z, in 6 d", screen)
+        self.assertIn("after 1APR26 96,250.00 75,125.00", screen)
+        self.assertIn(f"equity {after.equity:,.2f} BTC delta -5 ", screen)
+
+        self.open(f"/account?address={trader.account}")
+        page = self.assert_shows_the_api(trader.account)
+        for (_, amount, buffer), level in zip(page["expiry"], after.levels, strict=True):
+            self.assert_rounded(amount, level.amount)
+            self.assert_rounded(buffer, level.buffer)
+        self.assertEqual([(row[0], row[2]) for row in page["deltas"]], [("BTC", "-5.000")])
+        (warning,) = (text for text in page["warnings"] if "expiry of 1APR26" in text)
+        self.assertRegex(warning, "below the maintenance margin.* from 2026-04-01T07:30:00Z")
+        self.look("expiry")
+
+        # Without the futures, nothing is left to warn of.
+        self.trade(trader, {FUTURE: Decimal(5)})
+        _, _, after = until(current_figures, "the new figures")
+        self.assertEqual((after.breach, after.levels[0].amount), (None, 0))
 
     def test_a_small_move_of_one_coin_renews_the_limits_of_another(self) -> None:
         prices = self.hold_prices()

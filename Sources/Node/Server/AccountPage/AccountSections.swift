@@ -5,8 +5,12 @@ import Platform
 
 struct AccountSections {
   private let risk: AccountRiskDocument
+  private let expiry: ExpirySections?
 
-  init(_ risk: AccountRiskDocument) { self.risk = risk }
+  init(_ risk: AccountRiskDocument) {
+    self.risk = risk
+    expiry = ExpirySections(of: risk)
+  }
 
   var warnings: [String] {
     let lowest = risk.levels.last { $0.isBreached }
@@ -19,11 +23,11 @@ struct AccountSections {
     let stale = risk.underlyings.filter(\.isPriceStale).map {
       "The prices of \($0.symbol) are missing, old or in doubt, so the figures that depend on them may be wrong."
     }
-    return [breach, notice].compactMap(\.self) + stale
+    return [breach, expiry?.warning, notice].compactMap(\.self) + stale
   }
 
   var html: String {
-    tiles + HTML.section("levels", "Margin", levels)
+    tiles + HTML.section("levels", "Margin", levels) + (expiry?.html ?? "")
       + "<div id=underlyings>\(risk.underlyings.map { UnderlyingSections($0, of: risk).html }.joined())</div>"
       + HTML.section("positions", "Positions", positions)
       + "<div class=two>\(HTML.section("orders", "Open orders", orders))\(HTML.section("stops", "Stops", stops))</div>"
@@ -49,16 +53,11 @@ struct AccountSections {
   }
 
   private var levels: String {
-    let rows = risk.levels.map { level -> [HTML.Cell] in
-      [
-        .init(level.level.title), .init(PageNumber.usd(level.amount)),
-        .init(PageNumber.usd(level.buffer), level.isBreached ? "bad" : ""), .init(level.level.consequence, "quiet"),
-      ]
-    }
+    let rows = risk.levels.map { $0.cells + [HTML.Cell($0.level.consequence, "quiet")] }
     let addOn = PageNumber.usd(risk.margin.outageAddOn)
     let addOnNote = addOn == "0.00" ? "" : " New risk and withdrawals must also leave an outage add-on of \(addOn)."
     return HTML.table(
-      [.init(title: "Level"), .number("Required"), .number("Equity above it"), .init(title: "Below it")], rows,
+      AccountRiskDocument.Level.columns + [.init(title: "Below it")], rows,
       caption: "In USD. Open orders count in the initial margin." + addOnNote)
   }
 
@@ -124,7 +123,14 @@ struct AccountSections {
 }
 
 extension AccountRiskDocument.Level {
+  /// The headings of `cells`.
+  static var columns: [HTML.Column] { [.init(title: "Level"), .number("Required"), .number("Equity above it")] }
+
   var isBreached: Bool { buffer.hasPrefix("-") }
+
+  var cells: [HTML.Cell] {
+    [.init(level.title), .init(PageNumber.usd(amount)), .init(PageNumber.usd(buffer), isBreached ? "bad" : "")]
+  }
 }
 
 extension AccountRiskDocument.LevelName {

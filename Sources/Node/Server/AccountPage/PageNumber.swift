@@ -28,10 +28,12 @@ enum PageNumber {
   /// A fraction as a percentage with its sign.
   static func percent(_ text: String) -> String { signed((Double(text) ?? 0) * 100, places: 1) + "%" }
 
+  static func delta(_ text: String) -> String { signed(Double(text) ?? 0, places: 3) }
+
   static func greeks(delta: String, gamma: String, vega: String, theta: String) -> [HTML.Cell] {
     let curvature = Double(gamma) ?? 0
     let shown = [
-      signed(Double(delta) ?? 0, places: 3),
+      Self.delta(delta),
       signed(curvature, places: places(of: curvature, digits: 3, within: 0...gammaPlacesMax)), gain(vega), gain(theta),
     ]
     return shown.map { HTML.Cell($0) }

@@ -24,8 +24,7 @@ struct UnderlyingSections {
       return HTML.section(
         "moves-\(id)", title, HTML.nothing("The node is computing the effect of price moves.") + greeks)
     }
-    let age =
-      outlook.isOutdated ? "<p class=warn>This is from height \(outlook.height), before the last change.</p>" : ""
+    let age = outlook.isOutdated ? HTML.outdated(since: outlook.height) : ""
     let chart = ValueChart(outlook, index: index, value: risk.value, symbol: symbol).html
     return "<div class=two>" + HTML.section("moves-\(id)", title, age + limits(outlook) + scenario(outlook) + greeks)
       + HTML.section("value-\(id)", "The account's value against \(symbol)", chart) + "</div>"

@@ -11,8 +11,8 @@ import Survival
 extension AccountRiskDocument {
   /// `now` is the real time, against which the age of the prices counts.
   init(
-    _ valuation: AccountValuation, profit: RealisedProfit?, outlook: OutlookWorker.Cache.Answer?,
-    underlyings: [UnderlyingTerms], at point: ReadPoint, now: Timestamp
+    _ valuation: AccountValuation, countdown: ExpiryCountdown?, profit: RealisedProfit?,
+    outlook: OutlookWorker.Cache.Answer?, underlyings: [UnderlyingTerms], at point: ReadPoint, now: Timestamp
   ) {
     let view = valuation.view
     let greeks = valuation.greeks
@@ -33,11 +33,15 @@ extension AccountRiskDocument {
         greeks: total.map { AccountGreeksDocument.Total($0, underlyings: underlyings) },
         outlook: outlook.flatMap { Outlook(of: exposure, symbol: symbol, in: $0, margin: view.margin) })
     }
+    let nextExpiry = countdown.map {
+      NextExpiry($0, outlook: outlook, exposures: valuation.underlyings, underlyings: underlyings)
+    }
     self.init(
       account: view.account.hex, cash: money(view.cash), value: money(valuation.value),
       margin: MarginDocument(view, underlyings: underlyings),
-      levels: LevelName.allCases.compactMap { Level($0, view.margin) }, unrealised: money(unrealised),
-      profit: profit.map { Profit($0, unrealised: unrealised) }, underlyings: markets, positions: positions,
+      levels: LevelName.allCases.compactMap { Level($0, view.margin) }, nextExpiry: nextExpiry,
+      unrealised: money(unrealised), profit: profit.map { Profit($0, unrealised: unrealised) }, underlyings: markets,
+      positions: positions,
       orders: view.orders.prefix(Self.ordersMax).map { OrderDocument($0, underlyings: underlyings) },
       orderCount: view.orders.count,
       triggers: view.triggers.prefix(Self.ordersMax).map { TriggerDocument($0, underlyings: underlyings) },
@@ -47,7 +51,7 @@ extension AccountRiskDocument {
 }
 
 extension AccountRiskDocument.LevelName {
-  fileprivate init(_ level: RiskOutlook.Level) {
+  init(_ level: RiskOutlook.Level) {
     switch level {
     case .initial: self = .initial
     case .maintenance: self = .maintenance
@@ -67,7 +71,11 @@ extension AccountRiskDocument.LevelName {
 extension AccountRiskDocument.Level {
   fileprivate init?(_ level: AccountRiskDocument.LevelName, _ margin: MarginView) {
     guard let amount = level.amount(in: margin) else { return nil }
-    let buffer = Amount(clamping: Int128(margin.equity) - Int128(amount))
+    self.init(level, amount: amount, equity: margin.equity)
+  }
+
+  init(_ level: AccountRiskDocument.LevelName, amount: Amount, equity: Amount) {
+    let buffer = Amount(clamping: Int128(equity) - Int128(amount))
     self.init(level: level, amount: money(amount), buffer: money(buffer))
   }
 }
@@ -103,7 +111,7 @@ extension AccountRiskDocument.Outlook {
   fileprivate init?(
     of exposure: Portfolio.Exposure, symbol: String, in answer: OutlookWorker.Cache.Answer, margin: MarginView
   ) {
-    guard exposure.index > 0, let outlook = answer.value.first(where: { $0.underlying == exposure.underlying })
+    guard exposure.index > 0, let outlook = answer.value.moves.first(where: { $0.underlying == exposure.underlying })
     else { return nil }
     func move(to price: Price) -> AccountRiskDocument.Move {
       let changePpm = (Int128(price) - Int128(exposure.index)) * 1_000_000 / Int128(exposure.index)

@@ -17,6 +17,7 @@ final class AccountRiskRoute: Sendable {
   private struct Reading: Sendable {
     let valuation: AccountValuation
     let standing: AccountStanding
+    let countdown: ExpiryCountdown?
     let underlyings: [UnderlyingTerms]
     let point: ReadPoint
     let readAt: Timestamp
@@ -71,8 +72,8 @@ final class AccountRiskRoute: Sendable {
       defer { allowance?.charge(scanning: Clock.threadTime - began) }
       return body(
         AccountRiskDocument(
-          reading.valuation, profit: profit?.isOutdated == false ? profit?.value : nil, outlook: outlook,
-          underlyings: reading.underlyings, at: reading.point, now: reading.readAt))
+          reading.valuation, countdown: reading.countdown, profit: profit?.isOutdated == false ? profit?.value : nil,
+          outlook: outlook, underlyings: reading.underlyings, at: reading.point, now: reading.readAt))
     }
   }
 
@@ -112,7 +113,9 @@ final class AccountRiskRoute: Sendable {
       guard replica.account(id) != nil else { throw APIError.noAccount(id, in: replica.clearing) }
       throw APIError.malformed("the house's accounts have no margin", hint: "See /v1/accounts/\(id.hex).")
     }
-    let standing = AccountStanding(valuation, at: point.height)
+    let now = api.host.clock.wall
+    let countdown = ExpiryCountdown(of: id, in: replica.clearing, now: now)
+    let standing = AccountStanding(valuation, nextExpiry: countdown?.expiry, at: point.height)
     let worker = outlooks(for: valuation)
     let hasTurn = worker.renew(
       for: standing, allowance: allowance, takeTurn: { takeTurn(worker) }, copy: { replica.clearing.portfolio(of: id) })
@@ -122,8 +125,8 @@ final class AccountRiskRoute: Sendable {
       }
     }
     return Reading(
-      valuation: valuation, standing: standing, underlyings: replica.clearing.terms.underlyings, point: point,
-      readAt: api.host.clock.wall, lacksTurn: !hasTurn)
+      valuation: valuation, standing: standing, countdown: countdown, underlyings: replica.clearing.terms.underlyings,
+      point: point, readAt: now, lacksTurn: !hasTurn)
   }
 }
 

@@ -16,11 +16,13 @@ struct AccountStanding: Sendable {
   private let mode: MarginMode
   private let positions: [PositionView]
   private let orders: [OrderView]
+  /// A large expiry settles some blocks before the view's positions and cash show it (SETTLE-2).
+  private let nextExpiry: NextExpiry?
   private let indexes: [Price]
   private let buffers: [Int128]
 
   /// It shares the view's lists, so it is quick for any account.
-  init(_ valuation: AccountValuation, at height: Height) {
+  init(_ valuation: AccountValuation, nextExpiry: NextExpiry?, at height: Height) {
     let view = valuation.view
     account = view.account
     self.height = height
@@ -28,6 +30,7 @@ struct AccountStanding: Sendable {
     mode = view.margin.mode
     positions = view.positions
     orders = view.orders
+    self.nextExpiry = nextExpiry
     indexes = valuation.underlyings.map(\.index)
     let levels = [view.margin.initial, view.margin.maintenance, view.margin.stopLevel]
     buffers = levels.compactMap { level in level.map { Int128(view.margin.equity) - Int128($0) } }
@@ -42,7 +45,7 @@ struct AccountStanding: Sendable {
   }
 
   func hasSimilarRisk(as earlier: AccountStanding) -> Bool {
-    hasSameHoldings(as: earlier) && mode == earlier.mode && orders == earlier.orders
+    hasSameHoldings(as: earlier) && mode == earlier.mode && orders == earlier.orders && nextExpiry == earlier.nextExpiry
       && buffers.elementsEqual(earlier.buffers) { Self.isWithin(Self.bufferDriftMax, $0, of: $1) }
       && indexes.elementsEqual(earlier.indexes) { Self.isWithin(Self.indexDriftMax, Int128($0), of: Int128($1)) }
   }

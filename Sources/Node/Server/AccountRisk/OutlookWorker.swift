@@ -13,7 +13,7 @@ import Survival
 import Synchronization
 
 final class OutlookWorker: Sendable {
-  typealias Cache = AccountCache<[RiskOutlook]>
+  typealias Cache = AccountCache<AccountOutlook>
 
   /// A client's right to one pending outlook. It ends with the last reference to it.
   final class Turn: Sendable {
@@ -91,10 +91,10 @@ final class OutlookWorker: Sendable {
 
   /// It rests often and briefly. Where cores are scarce, a thread with an order to handle would otherwise wait for the end of
   /// this one's time slice. It throws as soon as nobody wants the result.
-  private func compute(_ portfolio: Portfolio, of account: AccountID) throws -> [RiskOutlook] {
+  private func compute(_ portfolio: Portfolio, of account: AccountID) throws -> AccountOutlook {
     try requireDemand(for: account)
     var restedAt = Clock.threadTime
-    return try RiskOutlook.all(of: portfolio) {
+    return try AccountOutlook(portfolio) {
       let worked = Clock.threadTime - restedAt
       guard worked >= Self.stint else { return }
       if restFactor > 0 { usleep(UInt32(clamping: worked * restFactor / Duration64.microsecond)) }

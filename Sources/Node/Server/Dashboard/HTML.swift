@@ -107,6 +107,11 @@ enum HTML {
 
   static func nothing(_ text: String) -> String { "<p class=quiet>\(escaped(text))</p>" }
 
+  /// The note on figures that were computed from an earlier state.
+  static func outdated(since height: UInt64) -> String {
+    "<p class=warn>This is from height \(height), before the last change.</p>"
+  }
+
   // MARK: Numbers
 
   /// USD with two decimals and grouped thousands.

@@ -18,6 +18,11 @@ public enum HumanText {
     }
   }
 
+  /// The same for a duration in whole seconds.
+  public static func seconds(_ count: Int64) -> String {
+    duration(max(0, count).multiplied(by: Duration64.second) ?? .max)
+  }
+
   /// Cut, not rounded, so that 59.99 s never reads 60.0 s.
   private static func tenths(_ value: Int64, _ unit: Int64) -> String {
     let tenths = value / (unit / 10)

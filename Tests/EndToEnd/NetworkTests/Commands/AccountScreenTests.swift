@@ -47,13 +47,37 @@ extension NetworkTests {
       (SampleRisk(hasHistory: false), "history index"), (SampleRisk(hasPrices: false), "no price for BTC"),
       (SampleRisk(isStale: true), "stale or doubtful prices for BTC"),
       (SampleRisk(buffer: "-1.000000"), "below the stop level"),
+      (SampleRisk(expiry: .computing), "after 22APR26 (in 1 h 15 min):  computing"),
+      (SampleRisk(hasPrices: false, expiry: .computing), "after 22APR26 (in 1 h 15 min):  no price"),
+      (SampleRisk(expiry: .harmful(secondsToFade: 0)), "expiring hedges fade now"),
     ]) func whatIsMissingOrWrongIsSaid(sample: SampleRisk, words: String) throws {
       let screen = try draw(sample.text).joined(separator: "\n")
       #expect(screen.contains(words), "\(screen)")
     }
 
+    @Test(arguments: [(80, 24), (60, 20), (40, 40)])
+    func aHarmfulExpiryIsShownWithAWarning(columns: Int, rows: Int) throws {
+      let lines = try draw(SampleRisk(expiry: .harmful(secondsToFade: 2_700)).text, columns: columns, rows: rows)
+      let screen = lines.joined(separator: "\n")
+      #expect(lines.count <= rows && lines.allSatisfy { $0.count <= columns }, "\(screen)")
+      let words = screen.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      for part in [
+        "by expiry 22APR26, at unchanged prices, equity is 23,125 below the maintenance margin",
+        "expiring hedges fade from 2026-04-22T07:30:00Z, in 45 min", "after 22APR26 96,250.00 75,125.00 25,042.00",
+        "after 22APR26 (in 1 h 15 min): equity 52,000.00 BTC delta -5 ",
+      ] {
+        #expect(words.contains(part), "\(part) is missing from\n\(screen)")
+      }
+    }
+
+    @Test func aHarmlessExpiryBringsNoWarningAndLeavesRoomForTheDrawing() throws {
+      let screen = try draw(SampleRisk(positions: 500, expiry: .harmless).text).joined(separator: "\n")
+      #expect(screen.contains("75,125.00") && screen.contains("VALUE BY BTC PRICE"), "\(screen)")
+      #expect(!screen.contains("by expiry"), "\(screen)")
+    }
+
     @Test func theNodesTextCannotDriveTheTerminal() throws {
-      let text = SampleRisk(isStale: true).text
+      let text = SampleRisk(isStale: true, expiry: .harmful(secondsToFade: 60)).text
         .replacing(/BTC|22APR26|local|gtc|mark"|buy/) { #"\u001b[2J\u202e\n"# + $0.output }
       let screen = try draw(text, columns: 160, rows: 50).joined(separator: "\n")
       #expect(screen.contains("\u{fffd}[2J\u{fffd}\u{fffd}BTC"), "\(screen)")
@@ -64,7 +88,8 @@ extension NetworkTests {
     @Test(arguments: ["1e308", "-1e308", "nan", "inf", "", "0", "1e-320", "-9223372036854.775808"])
     func extremeFiguresDoNotCrash(figure: String) throws {
       var isReplaced = false
-      let text = SampleRisk(symbols: ["BTC", "ETH"]).text.replacing(/"-?\d+\.\d+"/) { match in
+      let text = SampleRisk(symbols: ["BTC", "ETH"], expiry: .harmful(secondsToFade: 60)).text.replacing(/"-?\d+\.\d+"/)
+      { match in
         isReplaced.toggle()
         return isReplaced ? "\"\(figure)\"" : String(match.output)
       }

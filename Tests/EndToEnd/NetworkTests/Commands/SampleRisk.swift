@@ -2,6 +2,9 @@
 
 /// An account that is short of calls in each underlying.
 struct SampleRisk {
+  /// What the next expiry does to the account.
+  enum Expiry { case computing, harmless, harmful(secondsToFade: Int) }
+
   var symbols = ["BTC"]
   var positions = 3
   var orders = 2
@@ -10,6 +13,7 @@ struct SampleRisk {
   var hasHistory = true
   var isStale = false
   var buffer = "82000.000000"
+  var expiry: Expiry?
 
   var text: String {
     let levels = ["initial", "maintenance", "stop"].map {
@@ -23,7 +27,8 @@ struct SampleRisk {
       "excess":"82000.000000","outageAddOn":"0.000000"},"levels":\(list(levels)),"profit":\(hasHistory ? profit : "null"),
       "underlyings":\(list(symbols.map(underlying))),"positions":\(list((0..<positions).map(position))),
       "orders":\(list((0..<min(orders, 200)).map(order))),"orderCount":\(orders),
-      "triggers":\(list((0..<stops).map(stop))),"triggerCount":\(stops),"height":7,"stateRoot":"b","consistency":"local"}
+      "triggers":\(list((0..<stops).map(stop))),"triggerCount":\(stops),"height":7,"stateRoot":"b",
+      \(expiry.map { #""nextExpiry":\#(nextExpiry($0)),"# } ?? "")"consistency":"local"}
       """
   }
 
@@ -33,6 +38,30 @@ struct SampleRisk {
   private func list(_ items: [String]) -> String { "[" + items.joined(separator: ",") + "]" }
 
   private func priced(_ json: String) -> String { hasPrices ? json : "null" }
+
+  private func nextExpiry(_ expiry: Expiry) -> String {
+    let (after, secondsToFade) =
+      switch expiry {
+      case .computing: ("null", 2_700)
+      case .harmless: (afterExpiry(equity: 100_000), 2_700)
+      case .harmful(let secondsToFade): (afterExpiry(equity: 52_000), secondsToFade)
+      }
+    return """
+      {"expiry":"22APR26","expiresAt":"2026-04-22T08:00:00Z","secondsToExpiry":\(secondsToFade + 1_800),
+      "fadesAt":"2026-04-22T07:30:00Z","secondsToFade":\(secondsToFade),"after":\(after)}
+      """
+  }
+
+  private func afterExpiry(equity: Int) -> String {
+    let levels = [("initial", 96_250), ("maintenance", 75_125), ("stop", 25_042)].map {
+      #"{"level":"\#($0)","amount":"\#($1).000000","buffer":"\#(equity - $1).000000"}"#
+    }
+    let deltas = symbols.map { #"{"underlying":"\#($0)","delta":"-5.000000000000"}"# }
+    return """
+      {"equity":"\(equity).000000","levels":\(list(levels)),"deltas":\(list(deltas)),
+      "breach":\(levels.last { $0.contains(#""buffer":"-"#) } ?? "null"),"height":7,"isOutdated":false}
+      """
+  }
 
   private func underlying(_ symbol: String) -> String {
     let limits = ["initial", "maintenance", "stop"].map {

@@ -1,4 +1,5 @@
-// The top of the live account screen: what is wrong, what the account is worth, and how far it is from each margin level.
+// The top of the live account screen: what is wrong, what the account is worth, and how far it is from each margin level, now
+// and after its next expiry.
 
 import APIModel
 import CommandKit
@@ -9,6 +10,9 @@ struct RiskSummary {
   private typealias Level = AccountRiskDocument.Level
   private typealias Move = AccountRiskDocument.Move
   private typealias Underlying = AccountRiskDocument.Underlying
+
+  /// A lot is a thousandth of a contract.
+  private static let deltaPlaces: Int = 3
 
   let risk: AccountRiskDocument
   /// Those that the screen has room for.
@@ -27,6 +31,7 @@ struct RiskSummary {
     if let lowest = risk.levels.last(where: Self.isBelow) {
       lines.append(style(.red, Self.consequence(of: lowest.level)))
     }
+    lines += expiryWarning
     let unpriced = risk.underlyings.filter { $0.index == nil }.map(\.symbol)
     let stale = risk.underlyings.filter { $0.index != nil && $0.isPriceStale }.map(\.symbol)
     for (symbols, problem) in [(unpriced, "no price"), (stale, "stale or doubtful prices")] where !symbols.isEmpty {
@@ -37,6 +42,17 @@ struct RiskSummary {
       lines.append(style(.yellow, "margin notice: " + printable(notice)))
     }
     return lines
+  }
+
+  /// It names the start of the settlement window, because a liquidation can begin well before the expiry itself.
+  private var expiryWarning: [String] {
+    guard let next = risk.nextExpiry, let breach = next.after?.breach else { return [] }
+    let shortfall = Double(breach.buffer).map { Rounding.short($0.magnitude) } ?? Rounding.missing
+    let start = "from \(HumanText.time(next.fadesAt)), in \(HumanText.seconds(next.secondsToFade))"
+    let text =
+      "by expiry \(next.expiry), at unchanged prices, equity is \(shortfall) below the \(Self.name(of: breach.level)): "
+      + "expiring hedges fade \(next.secondsToFade > 0 ? start : "now")"
+    return [style(breach.level == .initial ? .yellow : .red, printable(text))]
   }
 
   var balances: [String] {
@@ -78,8 +94,25 @@ struct RiskSummary {
         rows.append(moves("if \(underlying.symbol) rises", of: underlying) { Self.oneWay($0.rise, withPrice: isWide) })
       }
     }
+    // Rows are scarce, and that of an account that needs no margin afterwards would say nothing.
+    if let next = risk.nextExpiry, let after = next.after, after.levels.contains(where: { Double($0.amount) != 0 }) {
+      rows.append(
+        [Cell("after \(next.expiry)")] + after.levels.map { Cell(money($0.amount), Self.isBelow($0) ? .red : nil) })
+    }
     let columns = risk.levels.map { TextTable.Column($0.level.rawValue.uppercased(), .right) }
     return CompactTable([TextTable.Column("MARGIN")] + columns, rows, style).lines()
+  }
+
+  /// When the next expiry is, and the equity and the deltas that it leaves.
+  var afterExpiry: [String] {
+    guard let next = risk.nextExpiry else { return [] }
+    let time = next.secondsToExpiry > 0 ? "in " + HumanText.seconds(next.secondsToExpiry) : "settling"
+    let title = style(.dim, "after \(printable(next.expiry)) (\(time)):")
+    guard let after = next.after else {
+      return flowed([title, style(.dim, risk.lacksPrice ? "no price" : "computing")])
+    }
+    let deltas = underlyings.compactMap { shown in after.deltas.first { $0.underlying == shown.symbol } }
+    return flowed([title, figure("equity", after.equity)] + deltas.map(figure))
   }
 
   /// The loss is left out where it would take a line of its own.
@@ -140,6 +173,10 @@ struct RiskSummary {
 
   private static func isBelow(_ level: Level) -> Bool { level.buffer.hasPrefix("-") }
 
+  private static func name(of level: AccountRiskDocument.LevelName) -> String {
+    level == .stop ? "stop level" : "\(level.rawValue) margin"
+  }
+
   private static func consequence(of level: AccountRiskDocument.LevelName) -> String {
     switch level {
     case .initial: "below the initial margin: only orders that lower the risk are accepted"
@@ -155,6 +192,11 @@ struct RiskSummary {
   private func figure(_ name: String, _ gain: Cell) -> String {
     let amount = style.money(gain.text)
     return style(.dim, name) + " " + (gain.colour.map { style($0, amount) } ?? amount)
+  }
+
+  private func figure(_ delta: AccountRiskDocument.Delta) -> String {
+    let amount = HumanText.decimal(Rounding(places: Self.deltaPlaces).format(Double(delta.delta)))
+    return style(.dim, printable(delta.underlying) + " delta") + " " + amount
   }
 
   /// As many figures on a line as fit.

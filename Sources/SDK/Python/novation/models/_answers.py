@@ -268,6 +268,37 @@ class RiskLevel(Model):
     buffer: Decimal
 
 
+class RiskDelta(Model):
+    """The sum over the positions in one underlying."""
+
+    underlying: str
+    delta: Decimal
+
+
+class RiskAfterExpiry(Model):
+    """The account once an expiry has settled, if prices and volatilities stay as they are. It is computed with the
+    outlooks, so it can be some seconds old.
+    """
+
+    equity: Decimal
+    levels: list[RiskLevel]
+    deltas: list[RiskDelta]
+    breach: RiskLevel | None
+    height: int
+    is_outdated: bool
+
+
+class RiskNextExpiry(Model):
+    """The first expiry of the account's positions, in any underlying."""
+
+    expiry: str
+    expires_at: datetime
+    seconds_to_expiry: int
+    fades_at: datetime
+    seconds_to_fade: int
+    after: RiskAfterExpiry | None
+
+
 class RiskProfit(Model):
     """The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index."""
 
@@ -356,6 +387,7 @@ class AccountRisk(Model):
     value: Decimal
     margin: Margin
     levels: list[RiskLevel]
+    next_expiry: RiskNextExpiry | None = None
     unrealised: Decimal
     profit: RiskProfit | None
     underlyings: list[RiskUnderlying]
