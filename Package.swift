@@ -78,7 +78,8 @@ area("Market") {
   module("History", uses: ["ClearingModel"])
   // Daily books, derived from final blocks
   module("Statements", uses: ["Clearing"])
-  tests("Pricing", "History", uses: ["AllocationCounter"])
+  tests("Pricing", uses: ["AllocationCounter"])
+  tests("History", uses: ["AllocationCounter", "EngineFixtures"])
   tests("Outage", uses: ["OutageFixtures"])
   // SwiftPM compiles from Z to A. Under an earlier letter, this large target would be left to compile alone at the end.
   tests("Engine", uses: ["AllocationCounter", "EngineFixtures", "LargeHouses"])

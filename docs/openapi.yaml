@@ -325,9 +325,21 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An account's realised and unrealised P&L"
-      description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none."
+      description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none. A period that has not ended gets 404 periodNotOver, and one that starts too many closed positions ago gets 400 periodTooOld."
       parameters:
         - $ref: "#/components/parameters/AccountId"
+        - name: since
+          in: query
+          required: false
+          description: "The start of a period: a date or a whole minute of market time. With until alone, the period starts at the genesis."
+          schema:
+            type: string
+        - name: until
+          in: query
+          required: false
+          description: "The end of the period: a whole minute, or the last date that it includes. By default it is the latest block."
+          schema:
+            type: string
         - name: cursor
           in: query
           required: false
@@ -348,6 +360,12 @@ paths:
           $ref: "#/components/responses/Malformed"
         "404":
           $ref: "#/components/responses/NotFound"
+        "410":
+          description: "The period starts before this node's history (pruned), or it lacks the marks of one end (noMarks)."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -359,7 +377,7 @@ paths:
       operationId: getAccountGreeks
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
-      summary: "Greeks of an account's positions, and their sums by underlying"
+      summary: "Greeks of an account's positions, and their sums by expiry and by underlying"
       parameters:
         - $ref: "#/components/parameters/AccountId"
         - $ref: "#/components/parameters/Consistency"
@@ -2783,6 +2801,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/GreeksTotal"
+        expiries:
+          description: "The same sums for each expiry of each underlying, the nearest first. A node of release 0.6.0 omits them."
+          type: array
+          items:
+            $ref: "#/components/schemas/GreeksTotal"
         height:
           type: integer
         stateRoot:
@@ -2891,6 +2914,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/RiskLevel"
+        nextExpiry:
+          description: "Absent if the account has no position."
+          $ref: "#/components/schemas/RiskNextExpiry"
         unrealised:
           description: "The sum over the positions that have a mark."
           $ref: "#/components/schemas/Decimal"
@@ -4022,6 +4048,9 @@ components:
       properties:
         underlying:
           type: string
+        expiry:
+          description: "Only in the sums of one expiry."
+          $ref: "#/components/schemas/Time"
         delta:
           $ref: "#/components/schemas/Decimal"
         deltaValue:
@@ -5789,6 +5818,11 @@ components:
         net:
           description: "Realised plus unrealised, less fees."
           $ref: "#/components/schemas/Decimal"
+        opening:
+          description: "Only for a period, like `closing`."
+          $ref: "#/components/schemas/ProfitHolding"
+        closing:
+          $ref: "#/components/schemas/ProfitHolding"
     PositionsTransferredEvent:
       description: "The end of a transfer of positions; those that moved stand before it."
       type: object
@@ -6122,14 +6156,14 @@ components:
             - $ref: "#/components/schemas/LatencyQuantiles"
             - type: "null"
     Profit:
-      description: "P&L at exactly this height."
+      description: "P&L at exactly this height. With `period`, every figure is that of the period, and `unrealised` is its change."
       type: object
       required: [account, positions, next, totals, reconciliation, coverage, height, stateRoot, consistency]
       properties:
         account:
           $ref: "#/components/schemas/Hash"
         positions:
-          description: "The open positions, on the first page, and then closed ones."
+          description: "The open positions, on the first page, and then closed ones. A period has all of its instruments on one page."
           type: array
           items:
             $ref: "#/components/schemas/PositionProfit"
@@ -6140,6 +6174,9 @@ components:
           $ref: "#/components/schemas/ProfitTotals"
         reconciliation:
           $ref: "#/components/schemas/Reconciliation"
+        period:
+          description: "Only if the request has since or until."
+          $ref: "#/components/schemas/ProfitPeriod"
         coverage:
           $ref: "#/components/schemas/Coverage"
         height:
@@ -6148,6 +6185,45 @@ components:
           $ref: "#/components/schemas/Hash"
         consistency:
           $ref: "#/components/schemas/Consistency"
+    ProfitBalance:
+      description: "The account at one end of a period."
+      type: object
+      required: [time, height, cash, equity]
+      properties:
+        time:
+          description: "In market time."
+          $ref: "#/components/schemas/Time"
+        height:
+          description: "The last block that it includes."
+          type: integer
+        cash:
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          description: "The cash plus the values of the positions."
+          $ref: "#/components/schemas/Decimal"
+    ProfitHolding:
+      description: "A position at one end of a period."
+      type: object
+      required: [quantity, markPrice, value]
+      properties:
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          description: "Null without a position or a price."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        value:
+          description: "What it adds to the equity: an option's worth at the mark, or a future's unpaid gain."
+          $ref: "#/components/schemas/Decimal"
+    ProfitPeriod:
+      type: object
+      required: [opening, closing]
+      properties:
+        opening:
+          $ref: "#/components/schemas/ProfitBalance"
+        closing:
+          $ref: "#/components/schemas/ProfitBalance"
     ProfitTotals:
       description: "Over all positions, on every page. The fees include those of position transfers and sealed orders."
       type: object
@@ -6448,6 +6524,7 @@ components:
       required: [opening, deposits, transfers, collateral, equity, cash]
       properties:
         opening:
+          description: "For a period, its opening equity."
           $ref: "#/components/schemas/Decimal"
         deposits:
           $ref: "#/components/schemas/Decimal"
@@ -6798,6 +6875,44 @@ components:
         unattributed:
           description: "Orders and triggers from before protocol version 4, which any key may have placed."
           type: integer
+    RiskAfterExpiry:
+      description: "The account once an expiry has settled, if prices and volatilities stay as they are. It is computed with the outlooks, so it can be some seconds old."
+      type: object
+      required: [equity, levels, deltas, breach, height, isOutdated]
+      properties:
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        levels:
+          description: "From the highest down."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskLevel"
+        deltas:
+          description: "For each of the account's `underlyings`."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskDelta"
+        breach:
+          description: "The lowest level that equity would be below, or null if there is none. It also covers the last moment before the expiry, when the margins can be higher than in `levels`."
+          oneOf:
+            - $ref: "#/components/schemas/RiskLevel"
+            - type: "null"
+        height:
+          description: "The state that it was computed from."
+          type: integer
+        isOutdated:
+          description: "True if the account or the prices have changed since, and the node is still computing the next outlook."
+          type: boolean
+    RiskDelta:
+      description: "The sum over the positions in one underlying."
+      type: object
+      required: [underlying, delta]
+      properties:
+        underlying:
+          type: string
+        delta:
+          description: "In units of the underlying."
+          $ref: "#/components/schemas/Decimal"
     RiskLevel:
       type: object
       required: [level, amount, buffer]
@@ -6834,6 +6949,30 @@ components:
         change:
           description: "The distance from the present index, as a fraction of it."
           $ref: "#/components/schemas/Decimal"
+    RiskNextExpiry:
+      description: "The first expiry of the account's positions, in any underlying."
+      type: object
+      required: [expiry, expiresAt, secondsToExpiry, fadesAt, secondsToFade, after]
+      properties:
+        expiry:
+          description: "Its name, such as 27MAR26."
+          type: string
+        expiresAt:
+          description: "In market time, like `fadesAt`."
+          $ref: "#/components/schemas/Time"
+        secondsToExpiry:
+          description: "In real seconds, like `secondsToFade`. Each is zero once its time has come."
+          type: integer
+        fadesAt:
+          description: "The start of the settlement window. From then on the expiring contracts hedge less and less, so the margins move towards those of `after`."
+          $ref: "#/components/schemas/Time"
+        secondsToFade:
+          type: integer
+        after:
+          description: "Null if a price is missing, and while the node computes the first outlook for this expiry."
+          oneOf:
+            - $ref: "#/components/schemas/RiskAfterExpiry"
+            - type: "null"
     RiskOutlook:
       description: "What a move of this underlying alone would do. It takes long to compute, so it can be some seconds old."
       type: object

@@ -15,6 +15,7 @@ public struct AccountHistory {
   private var finder: TransactionFinder
   private var orders: OrderTracker
   private var profits: ProfitTracker
+  private var journal: ProfitJournal
   private var changedOrders: [OrderID: (entry: OrderEntry, isSaved: Bool)] = [:]
   private var changes: [HistoryChange] = []
   private var lookups: OrderLookups = OrderLookups()
@@ -33,6 +34,8 @@ public struct AccountHistory {
     }
     self.init(store, header, open: open)
     lookups = try reader.record(HistoryKeys.lookups) ?? .missing
+    journal = ProfitJournal(
+      continuing: try reader.record(HistoryKeys.journalCoverage), at: coverage.height, saved: reader)
     if let saved: SavedMarketCoverage = try reader.record(HistoryKeys.market) {
       market = MarketTracker(saved.value, saved: reader)
     }
@@ -55,6 +58,7 @@ public struct AccountHistory {
     finder = TransactionFinder(held: header.held)
     orders = OrderTracker(open: open)
     profits = ProfitTracker(saved: reader)
+    journal = ProfitJournal(continuing: nil, at: header.coverage.height, saved: reader)
     market = MarketTracker(MarketCoverage(), saved: reader)
   }
 
@@ -65,7 +69,8 @@ public struct AccountHistory {
 
   /// About how many records the next save would write.
   public var unsavedCount: Int {
-    changes.count + changedOrders.count + profits.positions.count + profits.accounts.count + market.unsavedCount
+    changes.count + changedOrders.count + profits.positions.count + profits.accounts.count + journal.unsavedCount
+      + market.unsavedCount
   }
 
   /// All that an open order has filled. Nil for one from before the history's start, whose record may have lost fills.
@@ -82,6 +87,7 @@ public struct AccountHistory {
     for (account, fill) in try profits.read(block.events, orders: orders) {
       updates[account, default: AccountUpdate()].fills.append(fill)
     }
+    try journal.add(block, replacing: profits.replaced, by: profits.positions)
     for update in orders.finish(block) {
       let id: OrderID = update.order.id
       updates[update.order.account, default: AccountUpdate()].orders.append(update)
@@ -131,13 +137,14 @@ public struct AccountHistory {
     let header: HistoryHeader = HistoryHeader(chain: chain, coverage: coverage, held: finder.held)
     changes.append((HistoryKeys.header, header.wireBytes))
     changes.append((HistoryKeys.lookups, lookups.wireBytes))
+    changes += journal.takeChanges()
     changes += try market.takeChanges()
     try reader.store.write(changes)
     (changes, changedOrders, profits) = ([], [:], ProfitTracker(saved: reader))
   }
 
-  /// Saves, and forgets the updates below `height` with the orders that they closed and the trades. It stops after the block in
-  /// which it has removed `limit` records of either kind. P&L, open orders, candles and settlement prices stay.
+  /// Saves, and forgets the updates below `height` with the orders that they closed, the trades and the journal. It stops after
+  /// the block in which it has removed `limit` records of a kind. P&L, open orders, candles and settlement prices stay.
   public mutating func prune(below height: Height, limit: Int) throws(StoreError) {
     if unsavedCount > 0 { try save() }
     let end: Height = min(height, coverage.height + 1)
@@ -156,6 +163,7 @@ public struct AccountHistory {
       changes.append((HistoryKeys.block(block), nil))
       coverage.first = block + 1
     }
+    try journal.prune(below: height, limit: limit)
     try market.prune(below: height, limit: limit)
     try save()
   }

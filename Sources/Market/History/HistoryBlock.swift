@@ -7,16 +7,20 @@ import Wire
 public struct HistoryBlock: Sendable {
   public var height: Height
   public var time: Timestamp
+  /// The same as `time`, unless a test network has a clock of its own.
+  public var marketTime: Timestamp
   /// The entries of its lane batches, by hash.
   public var transactions: [Digest: [UInt8]]
   public var outcomes: [TransactionOutcome]
   public var events: [Event]
 
   public init(
-    height: Height, time: Timestamp, transactions: [Digest: [UInt8]], outcomes: [TransactionOutcome], events: [Event]
+    height: Height, time: Timestamp, marketTime: Timestamp? = nil, transactions: [Digest: [UInt8]],
+    outcomes: [TransactionOutcome], events: [Event]
   ) {
     self.height = height
     self.time = time
+    self.marketTime = marketTime ?? time
     self.transactions = transactions
     self.outcomes = outcomes
     self.events = events

@@ -28,6 +28,17 @@ extension HistoryStore {
       return place.time >= page.since ? try body(place, value) : false
     }
   }
+
+  /// For pruning: the keys that each block below `height` has listed under `prefix`, oldest first, until `body` returns false.
+  func scanKeyLists(
+    _ prefix: [UInt8], below height: Height, keyBytes: Int, _ body: (_ block: Height, _ keys: [[UInt8]]) -> Bool
+  ) throws(StoreError) {
+    try scan(from: prefix) { key, list in
+      let block = HistoryKeys.lastNumber(of: key)
+      guard key.starts(with: prefix), block < height else { return false }
+      return body(block, stride(from: 0, to: list.count, by: keyBytes).map { Array(list[$0...].prefix(keyBytes)) })
+    }
+  }
 }
 
 /// The part of the chain that a history knows.
@@ -94,6 +105,10 @@ enum HistoryKeys {
   static let market: [UInt8] = [10]
   static let tradeBlocks: [UInt8] = [11]
   static let tradeKeyBytes: Int = 25
+  // A file of release 0.6.0 lacks the keys from 20 on.
+  static let journalCoverage: [UInt8] = [20]
+  static let journalBlocks: [UInt8] = [21]
+  static let journalKeyBytes: Int = 49
 
   static func openOrder(_ id: OrderID) -> [UInt8] { openOrders + bytes(id) }
   /// The accounts that have an update in a block.
@@ -122,6 +137,26 @@ enum HistoryKeys {
 
   static func position(of account: AccountID, in instrument: InstrumentID) -> [UInt8] {
     positions(of: account) + bytes(instrument.raw)
+  }
+
+  /// The keys of a block's entries in the journal, for pruning.
+  static func journalBlock(_ height: Height) -> [UInt8] { journalBlocks + bytes(height) }
+
+  /// The entries of a position, or without an instrument those of the account's own record. No instrument has the ID zero.
+  static func journal(of account: AccountID, in instrument: InstrumentID?) -> [UInt8] {
+    [22] + account.bytes + bytes(instrument?.raw ?? 0)
+  }
+
+  /// The entry for the minute of a market time.
+  static func journal(of account: AccountID, in instrument: InstrumentID?, at time: Timestamp) -> [UInt8] {
+    journal(of: account, in: instrument) + bytes(UInt64(clamping: time / Duration64.minute))
+  }
+
+  static func endedPositions(of account: AccountID) -> [UInt8] { [23] + account.bytes }
+
+  /// The note that a position ended on the day of a market time.
+  static func endedPosition(of account: AccountID, in instrument: InstrumentID, at time: Timestamp) -> [UInt8] {
+    endedPositions(of: account) + bytes(UInt64(clamping: time / Duration64.day)) + bytes(instrument.raw)
   }
 
   /// The height or instrument at the end of a key.

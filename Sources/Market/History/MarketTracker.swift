@@ -68,15 +68,11 @@ struct MarketTracker {
 
   /// Forgets the saved trades below `height`, up to the block in which it has removed `limit`.
   mutating func prune(below height: Height, limit: Int) throws(StoreError) {
-    try saved.store.scan(from: HistoryKeys.tradeBlocks) { key, tradeKeys in
-      let block = HistoryKeys.lastNumber(of: key)
-      guard key.starts(with: HistoryKeys.tradeBlocks), block < height else { return false }
-      changes.append((key, nil))
-      for start in stride(from: 0, to: tradeKeys.count, by: HistoryKeys.tradeKeyBytes) {
-        changes.append((Array(tradeKeys[start...].prefix(HistoryKeys.tradeKeyBytes)), nil))
-      }
-      if block >= coverage.tradesStart.height {
-        coverage.tradesStart = .init(height: block + 1, time: HistoryCursor(key: tradeKeys).time.saturatingAdding(1))
+    try saved.store.scanKeyLists(HistoryKeys.tradeBlocks, below: height, keyBytes: HistoryKeys.tradeKeyBytes) {
+      block, keys in
+      for key in keys + [HistoryKeys.tradeBlock(block)] { changes.append((key, nil)) }
+      if block >= coverage.tradesStart.height, let last = keys.last {
+        coverage.tradesStart = .init(height: block + 1, time: HistoryCursor(key: last).time.saturatingAdding(1))
       }
       return changes.count < limit
     }

@@ -13,6 +13,11 @@ public struct PositionProfit: Hashable, Sendable {
   public var realised: Amount = 0
   public var fees: Amount = 0
 
+  /// The cost of one contract, rounded as the engine does. Nil for a closed position.
+  public var averagePrice: Price? {
+    quantity == 0 ? nil : Price(clamping: Int128(cost) * Int128(Limits.pricePerLot) / Int128(quantity))
+  }
+
   /// An instrument without a mark is worth nothing, as in the account's equity.
   public func unrealised(at mark: Price?) -> Amount {
     Amount(clamping: Int128((mark ?? 0) / Limits.pricePerLot) * Int128(quantity) - Int128(cost))

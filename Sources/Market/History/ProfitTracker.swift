@@ -9,6 +9,8 @@ import SealQueue
 struct ProfitTracker {
   private(set) var positions: [PositionKey: PositionProfit] = [:]
   private(set) var accounts: [AccountID: AccountProfit] = [:]
+  /// What the latest block has changed, as it was before.
+  private(set) var replaced: ReplacedProfits = ReplacedProfits()
   private let saved: HistoryReader
   /// Of the current block.
   private var fills: [(account: AccountID, fill: Fill)] = []
@@ -23,6 +25,7 @@ struct ProfitTracker {
   /// `orders` has read the same block.
   mutating func read(_ events: [Event], orders: OrderTracker) throws(StoreError) -> [(account: AccountID, fill: Fill)] {
     defer { (fills, takers) = ([], [:]) }
+    replaced = ReplacedProfits()
     let transferred: Set<UInt64> = Self.transferMoves(in: events)
     var liquidated: Set<AccountID> = []
     for event in events {
@@ -107,6 +110,7 @@ struct ProfitTracker {
   private mutating func add(_ fill: Fill, cost: Amount, to account: AccountID) throws(StoreError) {
     let key: PositionKey = PositionKey(account, fill.instrument)
     var position: PositionProfit = try position(key)
+    if replaced.positions[key] == nil { replaced.positions[key] = position }
     var fill: Fill = fill
     fill.realised = position.add(fill.lots, paid: cost)
     fill.position = position.quantity
@@ -184,6 +188,7 @@ struct ProfitTracker {
   ) throws(StoreError) {
     guard amount != 0, !SystemAccount.isReserved(account) else { return }
     if accounts[account] == nil { accounts[account] = try saved.profit(of: account) }
+    if replaced.accounts[account] == nil { replaced.accounts[account] = accounts[account] }
     accounts[account]?[keyPath: line] &+= amount
   }
 }

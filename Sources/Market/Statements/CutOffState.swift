@@ -1,6 +1,6 @@
 // REPORT-2: the part of a past state that later events cannot give back (docs/spec/operations/reports.md).
 
-import Clearing
+public import Clearing
 import Ledger
 public import Primitives
 public import Wire
@@ -41,6 +41,14 @@ public struct CutOffState: WireCodable, Equatable, Sendable {
         try? WireReader.decode(InstrumentRecord.self, from: record.value ?? []).settlementPrice
     }
     return prices
+  }
+
+  /// The marks and margin rates of these instruments at the cut-off. Nil if a record does not decode.
+  public func valuer(of instruments: [InstrumentID], genesis: MarketGenesis) -> Valuer? {
+    let prices = settlementPrices
+    let market = records.filter { $0.table != ClearingTable.instruments && $0.table != PayoutDebts.tableID }
+    let held = instruments.map { (id: $0, settledAt: prices[FeedKey($0.underlying, $0.expiry)]) }
+    return Valuer(genesis: genesis, records: market, instruments: held)
   }
 
   public func encode(to writer: inout WireWriter) {

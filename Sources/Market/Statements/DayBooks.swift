@@ -83,13 +83,12 @@ public struct DayBooks: Sendable {
         entries &+= position.entry
       }
     }
-    let held = longs.keys.sorted().map { (id: $0, settledAt: prices[FeedKey($0.underlying, $0.expiry)]) }
-    let open = held.filter { $0.settledAt == nil }
-    guard open.reduce(0, { $0 &+ longs[$1.id, default: 0] }) == state.openInterest else { throw .positions }
+    let held = longs.keys.sorted()
+    let open = held.filter { prices[FeedKey($0.underlying, $0.expiry)] == nil }
+    guard open.reduce(0, { $0 &+ longs[$1, default: 0] }) == state.openInterest else { throw .positions }
     // SETTLE-2: the variation account also carries an expiry that is partly paid.
     guard open.count < held.count || entries &+ self[.variation].closing == 0 else { throw .positions }
-    let market = state.records.filter { $0.table != ClearingTable.instruments && $0.table != PayoutDebts.tableID }
-    guard let valuer = Valuer(genesis: genesis, records: market, instruments: held) else { throw .prices }
+    guard let valuer = state.valuer(of: held, genesis: genesis) else { throw .prices }
     return valuer
   }
 

@@ -5,6 +5,7 @@ import Clearing
 import Ledger
 import Platform
 public import Primitives
+import Statements
 import Storage
 
 /// The end of a day, in market time.
@@ -48,8 +49,8 @@ struct ReportDay {
     }
     let oldest = try store.firstHeight() ?? 0
     let heights = min(oldest, head.height)..<head.height + 1
-    let first = try store.firstHeight(since: Self.realTime(of: start, market), in: heights)
-    let next = try store.firstHeight(since: Self.realTime(of: end, market), in: heights)
+    let first = try store.firstHeight(since: market.realTime(reaching: start), in: heights)
+    let next = try store.firstHeight(since: market.realTime(reaching: end), in: heights)
     isFirst = first == genesis.base
     guard let before = try store.block(at: isFirst ? first : first - 1) else { throw Self.pruned(store, market) }
     guard next > genesis.base else {
@@ -90,10 +91,4 @@ struct ReportDay {
   }
 
   private static func text(_ time: Timestamp) -> String { ISO8601.format(time - time % Duration64.second) }
-
-  /// The earliest at which the market clock shows `time` or more.
-  private static func realTime(of time: Timestamp, _ market: MarketGenesis) -> Timestamp {
-    time <= market.clockStart
-      ? .min : market.time.saturatingAdding((time - market.clockStart - 1) / market.clockRate + 1)
-  }
 }

@@ -84,4 +84,9 @@ extension AccountGreeksDocument.Total {
       vegaPerPoint: Decimal.format(total.vegaPerPoint, scale: Scale.vegaScale),
       thetaPerDay: Decimal.format(total.thetaPerDay, scale: Scale.thetaPerDayScale))
   }
+
+  public init(_ sums: AccountGreeks.Expiry, underlyings: [UnderlyingTerms]) {
+    self.init(sums.total, underlyings: underlyings)
+    expiry = ISO8601.format(sums.expiry)
+  }
 }

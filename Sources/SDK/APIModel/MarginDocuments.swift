@@ -109,6 +109,8 @@ public struct InstrumentGreeksDocument: Codable, Sendable {
 public struct AccountGreeksDocument: Codable, Sendable {
   public struct Total: Codable, Sendable {
     public var underlying: String
+    /// Only in the sums of one expiry.
+    public var expiry: TimeText?
     public var delta: DecimalText
     /// Delta times the index, in USD.
     public var deltaValue: DecimalText
@@ -120,17 +122,20 @@ public struct AccountGreeksDocument: Codable, Sendable {
   public var account: HashText
   public var positions: [GreeksDocument]
   public var totals: [Total]
+  /// The same sums for each expiry of each underlying, the nearest first. A node of release 0.6.0 omits them.
+  public var expiries: [Total]?
   public var height: UInt64
   public var stateRoot: HashText
   public var consistency: ConsistencyText
 
   public init(
-    account: String, positions: [GreeksDocument], totals: [Total], height: UInt64, stateRoot: String,
+    account: String, positions: [GreeksDocument], totals: [Total], expiries: [Total], height: UInt64, stateRoot: String,
     consistency: String
   ) {
     self.account = account
     self.positions = positions
     self.totals = totals
+    self.expiries = expiries
     self.height = height
     self.stateRoot = stateRoot
     self.consistency = consistency

@@ -132,7 +132,7 @@ public struct NodeClient: Sendable {
   }
 
   /// `make` gets the document, and the bytes that it was decoded from.
-  private func read<Document: Decodable, Value>(_ path: RequestPath, _ make: (Document, [UInt8]) throws -> Value)
+  func read<Document: Decodable, Value>(_ path: RequestPath, _ make: (Document, [UInt8]) throws -> Value)
     async throws(NovationError) -> Value
   {
     let bytes = try await body(at: path)

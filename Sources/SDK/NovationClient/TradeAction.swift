@@ -156,7 +156,6 @@ public struct TradeAction: Sendable {
 
   /// To the millisecond. A date that the chain cannot represent is refused when the action is signed.
   private static func time(_ date: Date) -> JSONValue {
-    let milliseconds: Int64? = Int64(exactly: (date.timeIntervalSince1970 * 1_000).rounded())
-    return milliseconds?.multiplied(by: Duration64.millisecond).map { .string(ISO8601.format($0)) } ?? .null
+    date.asText.map(JSONValue.string) ?? .null
   }
 }

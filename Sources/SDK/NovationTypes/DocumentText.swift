@@ -10,9 +10,21 @@ package struct MalformedField: Error, CustomStringConvertible {
   package init(_ description: String) { self.description = description }
 }
 
+extension Date {
+  /// For a request, to the millisecond. Nil for a date that the chain cannot represent.
+  package var asText: String? {
+    let milliseconds = Int64(exactly: (timeIntervalSince1970 * 1_000).rounded())
+    return milliseconds?.multiplied(by: Duration64.millisecond).map(ISO8601.format)
+  }
+}
+
 extension String {
   package var asDecimal: FixedDecimal {
     get throws(MalformedField) { try require(FixedDecimal(self), "a decimal") }
+  }
+
+  package var asDouble: Double {
+    get throws(MalformedField) { try require(Double(self), "a number") }
   }
 
   package var asID: UInt64 {

@@ -1,11 +1,11 @@
 // What the commands on a node's history share: which account or page.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
 import Platform
 import Primitives
-import Server
 
 struct HistoryOptions: ParsableArguments {
   @Argument(help: "Key name, address or account ID.") var account: String?

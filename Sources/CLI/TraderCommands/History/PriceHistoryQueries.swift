@@ -1,5 +1,6 @@
 // `novation query candles`, `ticker` and `settlement`: past prices, from the node's history index.
 
+import APIModel
 public import ArgumentParser
 import Client
 import CommandKit

@@ -1,11 +1,11 @@
 // `novation pnl`: an account's realised and unrealised profit and loss.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
 import Platform
 import Primitives
-import Server
 
 struct ProfitCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -14,21 +14,28 @@ struct ProfitCommand: AsyncParsableCommand {
       Amounts are in USD, at average cost and at the mark price. Net is realised plus unrealised, less fees. The \
       total also includes fees for sealed orders and position transfers, and the result of liquidations and defaults. \
       The screen rounds to cents; --json is exact, and adds average and mark prices.
+
+      With --from or --to, the figures are those of that period, and unrealised is its change. Both are dates or whole \
+      minutes, in UTC and in market time. For one day, give its date twice. Without --to, the period ends now.
       """)
 
   @OptionGroup var options: HistoryOptions
+  @Option(help: "Start of a period: a date or a whole minute.") var from: DateArgument?
+  @Option(help: "End of the period: a whole minute, or the last date that it includes.") var to: DateArgument?
   @Flag(help: "Leave out closed positions. The totals still include them.") var open: Bool = false
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag
 
+  func validate() throws { try ProfitRequest.validate(from: from?.value, to: to?.value) }
+
   func run() async throws {
-    let path: RequestPath = RequestPath("accounts", try options.accountID().hex, "pnl")
-    let first = try await options.read(ProfitDocument.self, at: path, timeout: timeout.timeout.duration)
+    let request = ProfitRequest(account: try options.accountID().hex, from: from?.value, to: to?.value)
+    let first = try await request.read(from: options.socket.api, timeout: timeout.timeout.duration)
     var positions = first.positions.filter { !open || HumanText.decimal($0.quantity) != "0" }
     let listed = Set(positions.map(\.instrument))
     var next = first.next
     while !open, let cursor = next {
-      let rest = path.with("cursor", cursor)
+      let rest = request.path.with("cursor", cursor)
       let page = try await options.read(ProfitDocument.self, at: rest, timeout: timeout.timeout.duration)
       // A position may have closed since the first page.
       positions += page.positions.filter { !listed.contains($0.instrument) }
@@ -36,7 +43,8 @@ struct ProfitCommand: AsyncParsableCommand {
     }
     let report = ProfitReport(
       account: first.account, positions: positions, totals: first.totals, reconciliation: first.reconciliation,
-      coverage: first.coverage, height: first.height, stateRoot: first.stateRoot, consistency: first.consistency)
+      period: first.period, coverage: first.coverage, height: first.height, stateRoot: first.stateRoot,
+      consistency: first.consistency)
     guard !json.json else { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.show(report.render(Terminal.output.style))
   }
@@ -48,19 +56,27 @@ private struct ProfitReport: Encodable {
   let positions: [ProfitDocument.Position]
   let totals: ProfitDocument.Totals
   let reconciliation: ProfitDocument.Reconciliation
+  let period: ProfitDocument.Period?
   let coverage: CoverageDocument
   let height: UInt64
   let stateRoot: String
   let consistency: String
 
   func render(_ style: Style) -> String {
-    var text = results.render(style: style) + "\n" + equity.render(style: style)
+    var text = heading(style) + results.render(style: style) + "\n" + equity.render(style: style)
     if !coverage.complete {
       text +=
         style(.yellow, "incomplete:")
         + " realised P&L and fees count from \(coverage.start); this node lacks earlier blocks\n"
     }
     return text + style(.dim, "at height \(height), \(printable(consistency))") + "\n"
+  }
+
+  private func heading(_ style: Style) -> String {
+    guard let period else { return "" }
+    let (start, end) = (HumanText.time(period.opening.time), HumanText.time(period.closing.time))
+    return style(.bold, printable("P&L from \(start) to \(end)")) + "\n"
+      + style(.dim, "Quantities are those at the end, and unrealised is the change in the period.") + "\n"
   }
 
   private var results: TextTable {
@@ -93,12 +109,14 @@ private struct ProfitReport: Encodable {
       ("default fund and bond", reconciliation.collateral),
     ]
     var table = TextTable([.init("EQUITY"), .init("USD", .money)])
-    table.add(["opening balance", .init(HumanText.cents(reconciliation.opening))])
+    table.add([period == nil ? "opening balance" : "opening equity", .init(HumanText.cents(reconciliation.opening))])
     for (title, amount) in flows where HumanText.decimal(amount) != "0" {
       table.add([.init(title), .init(HumanText.cents(amount))])
     }
     table.add(["net P&L", .init(HumanText.cents(totals.net))])
-    table.add([.init("equity", .bold), .init(HumanText.cents(reconciliation.equity), .bold)])
+    table.add([
+      .init(period == nil ? "equity" : "closing equity", .bold), .init(HumanText.cents(reconciliation.equity), .bold),
+    ])
     return table
   }
 }

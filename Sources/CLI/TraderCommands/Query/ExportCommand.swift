@@ -107,14 +107,21 @@ struct ExportCommand: AsyncParsableCommand {
         The amount column is the cash received (negative if paid), excluding the fee; balance is the cash after \
         the row. A futures trade has no amount: its P&L is realised when the position is closed, in a separate \
         row of type gain. The quantities of an instrument add up to the position.
+
+        With --summary, the rows are the opening positions at their marks, the opening cash and equity, the \
+        period's payments and P&L, and the closing positions, cash and equity. The period is that of `novation pnl`: \
+        --from and --to are dates or whole minutes of market time.
         """)
     @OptionGroup var options: ExportOptions
+    @Flag(help: "List the opening and closing positions, marks and equity instead.") var summary: Bool = false
 
     func validate() throws {
       if options.account == nil { throw ValidationError("A statement needs --account.") }
+      if summary { _ = try StatementSummary(options) }
     }
 
     func run() async throws {
+      guard !summary else { return try await StatementSummary(options).export() }
       // The balance is known now; what moved it since then leads back to every row.
       let account = try options.accountID ?? ""
       let present = try await options.socket.api.read(

@@ -41,6 +41,9 @@ final class ExportSheet<Row> {
     rows += 1
   }
 
+  /// For an export that has no continuation.
+  func end() { Terminal.output.write(heading + (isJSON ? "\n]}\n" : "")) }
+
   /// Says where the next export goes on.
   func end(through last: UInt64) {
     Terminal.output.write(

@@ -5,6 +5,7 @@
 
 import APIModel
 import Platform
+import Primitives
 
 enum GreeksView {
   /// Delta, gamma, vega and theta.
@@ -17,7 +18,8 @@ enum GreeksView {
   static func account(_ document: AccountGreeksDocument, _ style: Style) -> String {
     let list = document.positions
     guard !list.isEmpty else { return "no positions\n" }
-    let totals = totals(document.totals, style)
+    let byExpiry = document.expiries.map { sums($0, titled: "EXPIRY", style) + "\n" } ?? ""
+    let totals = byExpiry + sums(document.totals, titled: "TOTAL", style)
     var table = TextTable([.init("POSITION"), .init("QUANTITY", .decimal)] + columns(titles))
     for (greeks, figures) in zip(list, rounded(list.map(ofPosition))) {
       table.add([TextTable.Cell(greeks.instrument), TextTable.Cell(decimal: greeks.quantity)] + figures)
@@ -47,12 +49,18 @@ enum GreeksView {
       + table.render(style: style)
   }
 
-  private static func totals(_ totals: [AccountGreeksDocument.Total], _ style: Style) -> String {
-    var table = TextTable([.init("TOTAL")] + columns(["DELTA", "DELTA USD", "GAMMA", "VEGA/POINT", "THETA/DAY"]))
+  private static func sums(_ totals: [AccountGreeksDocument.Total], titled title: String, _ style: Style) -> String {
+    var table = TextTable([.init(title)] + columns(["DELTA", "DELTA USD", "GAMMA", "VEGA/POINT", "THETA/DAY"]))
     let exact = totals.map { [$0.delta, $0.deltaValue, $0.gamma, $0.vegaPerPoint, $0.thetaPerDay] }
     let rows = rounded(exact.map { $0.map { Double($0) } })
-    for (total, figures) in zip(totals, rows) { table.add([TextTable.Cell(total.underlying)] + figures) }
+    for (total, figures) in zip(totals, rows) { table.add([TextTable.Cell(name(of: total))] + figures) }
     return table.render(style: style)
+  }
+
+  /// Such as `BTC`, or `BTC 27MAR26` for one expiry.
+  private static func name(of total: AccountGreeksDocument.Total) -> String {
+    guard let expiry = total.expiry else { return total.underlying }
+    return total.underlying + " " + (ISO8601.parse(expiry).map(ExpiryName.format) ?? expiry)
   }
 
   private static func columns(_ titles: [String]) -> [TextTable.Column] {

@@ -76,7 +76,7 @@ extension QueryCommand {
       commandName: "greeks", abstract: "Show delta, gamma, vega and theta for an instrument or a portfolio.",
       discussion: """
         An instrument's Greeks are those of one long contract. For an account, each position's Greeks are those times \
-        its signed quantity, and they are summed by underlying. In JSON, only the totals are multiplied. \
+        its signed quantity, and they are summed by expiry and by underlying. In JSON, only the sums are multiplied. \
         Greeks use the same pricing model and volatility surface as margin. vega is per 1.00 of volatility and \
         theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given.
         """)

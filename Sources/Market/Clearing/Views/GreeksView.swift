@@ -73,7 +73,16 @@ struct GreeksInputs: Sendable {
       }
     }
     let underlyings = Set(priced.map(\.greeks.instrument.underlying)).sorted()
-    return AccountGreeks(positions: priced, totals: underlyings.map { total(of: $0, priced) })
+    return AccountGreeks(
+      positions: priced, totals: underlyings.map { total(of: $0, priced) },
+      expiries: underlyings.flatMap { expiries(of: $0, priced) })
+  }
+
+  private func expiries(of underlying: UnderlyingID, _ positions: [AccountGreeks.Position]) -> [AccountGreeks.Expiry] {
+    let mine = positions.filter { $0.greeks.instrument.underlying == underlying }
+    return Dictionary(grouping: mine, by: \.greeks.instrument.expiry).sorted { $0.key < $1.key }.map {
+      AccountGreeks.Expiry(expiry: $0.key, total: total(of: underlying, $0.value))
+    }
   }
 
   private func total(of underlying: UnderlyingID, _ positions: [AccountGreeks.Position]) -> PortfolioGreeks {

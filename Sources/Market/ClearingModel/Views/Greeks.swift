@@ -59,13 +59,27 @@ public struct AccountGreeks: Hashable, Sendable {
     }
   }
 
+  /// The sums over the positions in one expiry of an underlying.
+  public struct Expiry: Hashable, Sendable {
+    public var expiry: Timestamp
+    public var total: PortfolioGreeks
+
+    package init(expiry: Timestamp, total: PortfolioGreeks) {
+      self.expiry = expiry
+      self.total = total
+    }
+  }
+
   /// Ascending by instrument; what has no price yet is left out.
   public var positions: [Position]
   /// Ascending by underlying, of those with a position.
   public var totals: [PortfolioGreeks]
+  /// Ascending by underlying, and then by expiry.
+  public var expiries: [Expiry]
 
-  package init(positions: [Position], totals: [PortfolioGreeks]) {
+  package init(positions: [Position], totals: [PortfolioGreeks], expiries: [Expiry]) {
     self.positions = positions
     self.totals = totals
+    self.expiries = expiries
   }
 }

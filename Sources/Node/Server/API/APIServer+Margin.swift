@@ -64,7 +64,8 @@ extension APIServer {
           positions: greeks.positions.map {
             GreeksDocument($0.greeks, quantity: $0.quantity, underlyings: terms)
           },
-          totals: greeks.totals.map { .init($0, underlyings: terms) }, height: point.height,
+          totals: greeks.totals.map { .init($0, underlyings: terms) },
+          expiries: greeks.expiries.map { .init($0, underlyings: terms) }, height: point.height,
           stateRoot: point.stateRoot, consistency: point.consistency)
       })
   }

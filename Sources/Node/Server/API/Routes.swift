@@ -20,8 +20,8 @@ extension Route {
     Route(.get, "/v1/accounts/{id}/orders", .everyone(.scan), query: "id clientId instrument \(filters) \(paging)") {
       try await HistoryRoutes(api: $0.api).orders($0.request, $0.context)
     },
-    Route(.get, "/v1/accounts/{id}/pnl", .everyone(.scan), query: "cursor") {
-      try await HistoryRoutes(api: $0.api).profit($0.request, $0.context)
+    Route(.get, "/v1/accounts/{id}/pnl", .everyone(.scan), query: "since until cursor") {
+      try await ProfitRoute(api: $0.api).answer($0.request, $0.context)
     },
     Route(.get, "/v1/heights", .everyone(.scan), query: "time") {
       try await HistoryRoutes(api: $0.api).height($0.request)

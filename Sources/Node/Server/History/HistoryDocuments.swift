@@ -1,4 +1,4 @@
-// The JSON documents of an account's orders, fills and P&L.
+// The JSON documents of an account's orders and fills.
 
 package import APIModel
 import Clearing
@@ -43,14 +43,6 @@ extension AccountFillDocument {
     trade = fill.trade
     combo = fill.combo.map { InstrumentName.format($0, underlyings: underlyings) }
   }
-}
-
-/// The blocks that an answer is made from.
-package struct CoverageDocument: Codable, Sendable {
-  /// False if this node lacks earlier blocks.
-  package let complete: Bool
-  package let fromHeight: UInt64
-  package let fromTime: TimeText
 }
 
 /// One page of orders, newest first. It includes every block up to height, and may include later ones.

@@ -1,4 +1,4 @@
-// The routes of an account's order history and P&L, and the one that finds a block by its time.
+// The routes of an account's order history, and the one that finds a block by its time.
 
 import APIModel
 import Clearing
@@ -63,32 +63,6 @@ struct HistoryRoutes: Sendable {
       fromTime: ISO8601.format(time))
   }
 
-  func profit(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let account: AccountID = try context.accountID()
-    var cursor: InstrumentID?
-    if let text = request.uri.queryParameters["cursor"] {
-      guard let raw = UInt64(text) else { throw APIError.badCursor(text) }
-      cursor = InstrumentID(raw: raw)
-    }
-    let options: ReadOptions = try ReadOptions(final: request)
-    _ = try await catchUp(with: options, for: account)
-    let (answers, answer): (AsyncThrowingStream<ProfitDocument, any Error>, AsyncThrowingStream.Continuation) =
-      AsyncThrowingStream.makeStream(of: ProfitDocument.self)
-    try await api.host.readLocal { [cursor] replica in
-      guard let view = replica.account(account) else { throw APIError.noAccount(account, in: replica.clearing) }
-      let point: ReadPoint = ReadPoint(replica.point(options.consistency))
-      api.history.read(at: point.height) { found in
-        answer.yield(
-          with: Result {
-            let (reader, covered): (HistoryReader, HistoryCoverage) = try found.get()
-            return try ProfitDocument(view, at: point, from: reader, covered, cursor: cursor, underlyings: underlyings)
-          })
-      }
-    }
-    for try await document in answers { return APIResponse.json(document) }
-    throw APIError.stopping
-  }
-
   /// A binary search of the ledger.
   func height(_ request: Request) async throws -> Response {
     guard let time = try request.time("time")?.time else {
@@ -111,7 +85,7 @@ struct HistoryRoutes: Sendable {
   }
 
   /// Waits until the history has the state that the read must see.
-  private func catchUp(with options: ReadOptions, for account: AccountID, in part: HistoryService.Part = .accounts)
+  func catchUp(with options: ReadOptions, for account: AccountID, in part: HistoryService.Part = .accounts)
     async throws -> ReadPoint
   {
     guard !SystemAccount.isReserved(account) else {

@@ -307,8 +307,8 @@ final class HistoryService: @unchecked Sendable {
     return taken.map {
       .found(
         HistoryBlock(
-          height: height, time: $0.header.timestamp, batches: $0.batches, outcomes: $0.executed.result.outcomes,
-          events: $0.executed.result.events))
+          height: height, time: $0.header.timestamp, in: source.genesis.market, batches: $0.batches,
+          outcomes: $0.executed.result.outcomes, events: $0.executed.result.events))
     }
   }
 

@@ -40,7 +40,7 @@ struct HistorySource: Sendable {
       guard let stored = try store.block(at: height), let events = try store.events(at: height) else { return .gone }
       return .found(
         HistoryBlock(
-          height: height, time: stored.timestamp,
+          height: height, time: stored.timestamp, in: genesis.market,
           batches: try stored.batches.map { try WireReader.decode(LaneBatch.self, from: $0).transactions },
           outcomes: try stored.receipts.map { try WireReader.decode(TransactionOutcome.self, from: $0) },
           events: try WireReader.decode(BlockEvents.self, from: events).events))
@@ -87,9 +87,14 @@ struct HistorySource: Sendable {
 }
 
 extension HistoryBlock {
-  init(height: Height, time: Timestamp, batches: [[[UInt8]]], outcomes: [TransactionOutcome], events: [Event]) {
+  init(
+    height: Height, time: Timestamp, in market: MarketGenesis, batches: [[[UInt8]]], outcomes: [TransactionOutcome],
+    events: [Event]
+  ) {
     var transactions: [Digest: [UInt8]] = [:]
     for bytes in batches.joined() { transactions[TransactionCheck.hash(of: bytes)] = bytes }
-    self.init(height: height, time: time, transactions: transactions, outcomes: outcomes, events: events)
+    self.init(
+      height: height, time: time, marketTime: market.marketTime(atRealTime: time), transactions: transactions,
+      outcomes: outcomes, events: events)
   }
 }

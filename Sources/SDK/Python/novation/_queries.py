@@ -12,7 +12,7 @@ from ._book import OrderBook
 from ._calls import operation
 from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, ReadError
-from ._filters import Filters, OrderFilters, Paging, ReadOptions
+from ._filters import Filters, OrderFilters, Paging, ReadOptions, When
 from ._instrument import Instrument
 from ._node import Request
 from ._parameters import Parameter
@@ -160,6 +160,7 @@ class Queries(Session):
 
     @operation
     async def account_greeks(self, account: str, **options: Unpack[ReadOptions]) -> models.AccountGreeks:
+        """Those of each position, with their sums by underlying in `totals` and by expiry in `expiries`."""
         return await self._query(f"/v1/accounts/{_id(account)}/greeks", models.AccountGreeks.read, **options)
 
     @operation
@@ -194,8 +195,24 @@ class Queries(Session):
         return await self._query(f"/v1/accounts/{_id(account)}/orders", models.OrderHistory.read, **options)
 
     @operation
-    async def pnl(self, account: str, *, cursor: str | None = None, **options: Unpack[ReadOptions]) -> models.Profit:
-        return await self._query(f"/v1/accounts/{_id(account)}/pnl", models.Profit.read, cursor=cursor, **options)
+    async def pnl(
+        self,
+        account: str,
+        *,
+        since: When = None,
+        until: When = None,
+        cursor: str | None = None,
+        **options: Unpack[ReadOptions],
+    ) -> models.Profit:
+        """The P&L so far, or that of a period with its opening and closing positions, marks and equity.
+
+        `since` and `until` are dates or whole minutes of market time. A date in `until` includes that day.
+        """
+        path = f"/v1/accounts/{_id(account)}/pnl"
+        profit = await self._query(path, models.Profit.read, since=since, until=until, cursor=cursor, **options)
+        if profit.period is None and (since is not None or until is not None):
+            raise ReadError("the node has ignored the period; use one of a newer release", "badResponse")
+        return profit
 
     @operation
     async def events(

@@ -23,6 +23,8 @@ public struct TypedTime: Hashable, Sendable {
 
   /// The instant meant by "until" or "to": a date alone includes its whole day.
   public var end: Timestamp { hasTimeOfDay ? time : time.saturatingAdding(Duration64.day - 1) }
+  /// The same for a range that does not include its end: a date alone ends at the next midnight.
+  public var exclusiveEnd: Timestamp { hasTimeOfDay ? time : time.saturatingAdding(Duration64.day) }
 
   public init(_ text: some StringProtocol, order: DateOrder = .unknown) throws(TypedValueError) {
     guard text.utf8.count <= 80 else { throw TypedValueError(text, "is too long to be a date or time") }

@@ -22,6 +22,9 @@ extension NetworkTests {
       // Alice's spread comes from the request for quote.
       try page.expect("Positions, P&L and Greeks", /BTC-22APR26-110000-C +-2\s/)
       try page.expect("Positions, P&L and Greeks", /MARGIN +INITIAL +MAINTENANCE +STOP/)
+      try page.expect("Positions, P&L and Greeks", /P&L from 2026-03-25T09:00:00Z to\s/)
+      try page.expect("Positions, P&L and Greeks", /,closingPosition,BTC-22APR26-110000-C,-2\.000,\d/)
+      try page.expect("Positions, P&L and Greeks", /EXPIRY +DELTA.*\nBTC 22APR26\s/)
       try page.expect("Portfolio margin", /BTC-22APR26 +-2\s/)
       try page.expect("Portfolio margin", /BTC-22APR26-100000-C +1 +7000\s/)
     }

@@ -265,6 +265,8 @@ extension NetworkTests {
       let parts = [profit["reconciliation"]["opening"], profit["totals"]["net"]].compactMap(\.decimal)
       #expect(parts.reduce(0, +) == profit["reconciliation"]["equity"].decimal)
       #expect(devnet.run(["pnl", "bob", "--socket", devnet.socket(0)]).output.contains("incomplete:"))
+      let period = devnet.ask(["pnl", "bob", "--from", "2020-01-01"])
+      #expect(period.code == 1 && period.summary.description.contains("periods that start at 2"), period.summary)
       #expect(devnet.api(0).get("/v1/stream?topics=account&account=\(devnet.account("bob"))&from=1").status == 410)
       let candles = devnet.ask(["query", "candles", future.name]).json
       #expect(candles["candles"].list.map { $0["volume"].text } == ["0.010"])

@@ -222,6 +222,7 @@ class Greeks(Model):
 
 class GreeksTotal(Model):
     underlying: str
+    expiry: datetime | None = None
     delta: Decimal
     delta_value: Decimal
     gamma: Decimal
@@ -233,6 +234,7 @@ class AccountGreeks(Model):
     account: str
     positions: list[Greeks]
     totals: list[GreeksTotal]
+    expiries: list[GreeksTotal] = field(default_factory=list)
     height: int = field(compare=False)
     state_root: str = field(compare=False)
     consistency: str = field(compare=False)
@@ -1238,6 +1240,14 @@ class PrivateBook(Model):
     consistency: str = field(compare=False)
 
 
+class ProfitHolding(Model):
+    """A position at one end of a period."""
+
+    quantity: Decimal
+    mark_price: Decimal | None
+    value: Decimal
+
+
 class PositionProfit(Model):
     """P&L in one instrument."""
 
@@ -1249,6 +1259,8 @@ class PositionProfit(Model):
     unrealised: Decimal
     fees: Decimal
     net: Decimal
+    opening: ProfitHolding | None = None
+    closing: ProfitHolding | None = None
 
 
 class ProfitTotals(Model):
@@ -1272,14 +1284,29 @@ class Reconciliation(Model):
     cash: Decimal
 
 
+class ProfitBalance(Model):
+    """The account at one end of a period."""
+
+    time: datetime
+    height: int
+    cash: Decimal
+    equity: Decimal
+
+
+class ProfitPeriod(Model):
+    opening: ProfitBalance
+    closing: ProfitBalance
+
+
 class Profit(Model):
-    """P&L at exactly this height."""
+    """P&L at exactly this height. With `period`, every figure is that of the period, and `unrealised` is its change."""
 
     account: str
     positions: list[PositionProfit]
     next: str | None
     totals: ProfitTotals
     reconciliation: Reconciliation
+    period: ProfitPeriod | None = None
     coverage: Coverage
     height: int = field(compare=False)
     state_root: str = field(compare=False)

@@ -1,0 +1,53 @@
+// One account's P&L records after one block, valued at that block's marks.
+
+public import ClearingModel
+public import Primitives
+
+public struct AccountBooks: Sendable {
+  /// One instrument in the books.
+  public struct Holding: Sendable {
+    public let instrument: InstrumentID
+    public let profit: PositionProfit
+    /// Nil without a position, or without a price.
+    public let mark: Price?
+
+    public var unrealised: Amount { profit.unrealised(at: mark) }
+    /// What it adds to the equity: an option's worth at the mark, or a future's unpaid gain.
+    public var value: Amount { premium &+ unrealised }
+    /// The cash that the open lots have taken. A future takes none.
+    var premium: Amount { instrument.kind == .future ? 0 : profit.cost }
+  }
+
+  /// Bounds the work and the size of one answer.
+  public static let endedMax: Int = 20_000
+
+  public let account: AccountID
+  public let profit: AccountProfit
+  /// Every open position, and some closed ones.
+  var positions: [InstrumentID: PositionProfit] = [:]
+  private var marks: [InstrumentID: Price] = [:]
+
+  init(account: AccountID, profit: AccountProfit) {
+    self.account = account
+    self.profit = profit
+  }
+
+  /// The instruments of the open positions, ascending.
+  public var held: [InstrumentID] { positions.filter { $0.value.quantity != 0 }.keys.sorted() }
+
+  public var unrealised: Amount { positions.keys.reduce(0) { $0 &+ self[$1].unrealised } }
+  public var cash: Amount { positions.keys.reduce(profit.bookValue) { $0 &- self[$1].premium } }
+  /// The cash plus the value of all holdings.
+  public var equity: Amount { profit.bookValue &+ unrealised }
+
+  public subscript(instrument: InstrumentID) -> Holding {
+    Holding(instrument: instrument, profit: positions[instrument] ?? PositionProfit(), mark: marks[instrument])
+  }
+
+  /// The same books with a mark for each open position that has one.
+  public func marked(by mark: (InstrumentID) -> Price?) -> AccountBooks {
+    var marked = self
+    for instrument in held { marked.marks[instrument] = mark(instrument) }
+    return marked
+  }
+}
