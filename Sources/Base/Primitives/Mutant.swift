@@ -37,6 +37,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // The outcomes of whole runs.
   case smileShapesIgnored, smileNoticeSkipped, gapSlackWithoutFee, feeCountsAsGapDebt, noRoomToCloseOneSide
   case lostHedgeUnrepaired, repairTradesDoubtedOptions, basisUnbounded, closingOnUnusablePrice
+  // Perpetuals.
+  case fundingIgnoresOutage, premiumCountsWithdrawnOrder, premiumCountsUncoveredOrder, premiumUnlimited
+  case watchIgnoresFunding, settlementForgetsFunding, fullCollateralHoldsPerpetual
   // Exits and amendments.
   case restingOrdersBlockExit, unfilledStopVanishes, amendedTotalIgnoresFills
   case exitOutlivesPosition, targetChasesMark, attemptCancelsPartner, triggeredOrderRestsThroughMark

@@ -207,6 +207,8 @@ public let newestProtocolVersion: ProtocolVersion = 7
   @inlinable public var forwardsFollowGaps: Bool { includes(7) }
   /// CORRECT-3: a correction judges an account by its last marks, even if they are old.
   @inlinable public var correctsAtLastMarks: Bool { includes(7) }
+  /// PERP-1 to PERP-9: perpetual futures can be listed, and a quorum governs them.
+  @inlinable public var hasPerpetuals: Bool { includes(7) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }

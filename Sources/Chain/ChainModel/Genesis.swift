@@ -175,6 +175,9 @@ public struct Genesis: Hashable, Sendable, WireCodable {
         ? "listing rules need protocol version 3, but the genesis has version \(version)"
         : "a resumed chain takes its listing rules from the exported state: remove them"
     }
+    if market.listings.contains(where: \.instrument.isPerpetual), !ProtocolRules(version: version).hasPerpetuals {
+      return "perpetuals need protocol version 7, but the genesis has version \(version)"
+    }
     if market.custody?.sources.isEmpty == true, resume == nil, !ProtocolRules(version: version).limitsLoneCustodian {
       return "custody limits without funding sources need protocol version 4, not \(version): remove that section"
     }

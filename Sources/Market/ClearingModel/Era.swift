@@ -61,6 +61,9 @@ public struct Era: Hashable, Sendable {
   /// Whether a trigger can be amended (AMEND-2).
   public var amendsNamedTerms: Bool { hasExitRules && rules.amendsNamedTerms }
 
+  /// Whether a perpetual can be listed. It waits for all of today's risk rules, because no earlier one knows funding (PERP-1).
+  public var listsPerpetuals: Bool { hasExitRules && rules.hasPerpetuals }
+
   /// The era of an engine that has not loaded its state yet.
   public static var first: Era {
     Era(

@@ -44,17 +44,28 @@ public enum InstrumentKind: UInt8, Sendable, WireByte {
     raw = UInt64(underlying) << 56 | UInt64(kind.rawValue) << 54 | hours << 32 | UInt64(strike / Limits.pricePerLot)
   }
 
+  /// The perpetual future of an underlying (PERP-1).
+  @inlinable public init(perpetualOf underlying: UnderlyingID) {
+    raw = UInt64(underlying) << 56 | UInt64(Self.perpetualExpiry / Duration64.hour) << 32
+  }
+
+  /// What a perpetual has in place of an expiry. It is the first hour that no dated contract can have, and no clock reaches it.
+  @inlinable public static var perpetualExpiry: Timestamp { (1 << 21) * Duration64.hour }
+
+  /// Whether it is a future that never expires. Its `kind` is `future`.
+  @inlinable public var isPerpetual: Bool { self == InstrumentID(perpetualOf: underlying) }
+
   @inlinable public var underlying: UnderlyingID { UInt8(truncatingIfNeeded: raw >> 56) }
   /// Nil for the fourth pattern, which is kept for combinations.
   @inlinable public var kind: InstrumentKind? { InstrumentKind(rawValue: UInt8(truncatingIfNeeded: raw >> 54) & 3) }
-  /// Market time of expiry; meaningless unless `isCanonical`.
+  /// Market time of expiry; meaningless unless `isCanonical`. A perpetual has `perpetualExpiry`.
   @inlinable public var expiry: Timestamp { Int64((raw >> 32) & 0x3f_ffff) &* Duration64.hour }
   @inlinable public var strike: Price { Int64(raw & 0xffff_ffff) * 1_000 }
 
   /// Whether the word names a contract that could be listed.
   public var isCanonical: Bool {
     guard let kind else { return false }
-    return InstrumentID(underlying: underlying, kind: kind, expiry: expiry, strike: strike) == self
+    return isPerpetual || InstrumentID(underlying: underlying, kind: kind, expiry: expiry, strike: strike) == self
   }
 
   @inlinable public static func < (a: Self, b: Self) -> Bool { a.raw < b.raw }

@@ -1,6 +1,6 @@
 // How people write instruments: BTC-27MAR26-100000-C, futures BTC-27MAR26. An expiry is at 08:00 UTC unless another
 // hour follows it ("BTC-27MAR26T14-100000-C"); a strike below a dollar writes its point as d ("1d25"). Combos have a
-// number: BTC-COMBO-7.
+// number: BTC-COMBO-7. A perpetual is BTC-PERP.
 
 import Primitives
 
@@ -18,6 +18,7 @@ public enum InstrumentName {
     let place = Int(id.underlying)
     let symbol = place < underlyings.count ? underlyings[place].symbol : "?\(place)"
     if id.isCombo { return "\(symbol)-COMBO-\(id.raw & 0xffff_ffff)" }
+    if id.isPerpetual { return "\(symbol)-PERP" }
     let name = "\(symbol)-\(ExpiryName.format(id.expiry))"
     guard let kind = id.kind, kind.isOption else { return name }
     return "\(name)-\(formatStrike(id.strike))-\(kind == .call ? "C" : "P")"
@@ -28,9 +29,10 @@ public enum InstrumentName {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false).map(String.init)
     if parts.count == 3 { return parseCombo(parts, text, underlyings) }
     guard parts.count == 2 || parts.count == 4, let symbol = parts.first,
-      let underlying = underlyings.firstIndex(where: { $0.symbol == symbol }).flatMap(UInt8.init(exactly:)),
-      let expiry = ExpiryName.parse(parts[1])
+      let underlying = underlyings.firstIndex(where: { $0.symbol == symbol }).flatMap(UInt8.init(exactly:))
     else { return nil }
+    if parts.count == 2, parts[1] == "PERP" { return InstrumentID(perpetualOf: underlying) }
+    guard let expiry = ExpiryName.parse(parts[1]) else { return nil }
     var kind = InstrumentKind.future
     var strike: Price = 0
     if parts.count == 4 {

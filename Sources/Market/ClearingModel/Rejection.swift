@@ -128,6 +128,8 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
   case foreignSeries = 188
   case shareUncovered = 189
   case badOpening = 190
+  // Codes that no release has follow here, whatever their numbers.
+  case noPerpetuals = 92
 
   /// The stable name in receipts and API answers.
   public var name: String { String(describing: self) }
@@ -201,6 +203,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .alreadyOpen: "The sub-account is already open."
     case .notFlat: "The account has positions, open orders or debts."
     case .noCombos: "A fully collateralised account can trade combos only through RFQ."
+    case .noPerpetuals: "Fully collateralised accounts, links, shards and private books cannot hold a perpetual."
     case .degradedSurface:
       "The volatility surface of this expiry is degraded: equity must exceed the initial margin by 25 %."
     case .unknownSource: "The funding source does not exist, or the deposit number is invalid."

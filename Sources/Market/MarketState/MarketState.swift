@@ -46,6 +46,8 @@ public struct MarketState: StateTables {
   public var reliefs: Reliefs = Reliefs()
   /// What accounts owe after a chain was resumed. Custody books it, and it stops every payment out of the account.
   public var payoutDebts: PayoutDebts = PayoutDebts()
+  /// The funding total and the running period of each perpetual.
+  public var funding: FundingRecords = FundingRecords()
   /// The sealed orders that wait to be opened.
   public var seals: EnvelopeQueue = EnvelopeQueue()
 
@@ -69,6 +71,7 @@ public struct MarketState: StateTables {
     reliefs.list(&visitor)
     seals.list(&visitor)
     payoutDebts.list(&visitor)
+    funding.list(&visitor)
   }
 
   // MARK: Short paths to what every part reads

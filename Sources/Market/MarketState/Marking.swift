@@ -21,8 +21,9 @@ extension MarketState {
     return rulebook.settlementRounds(lockedAt: lockHeight)
   }
 
-  /// The expiries that have listed instruments, ascending by underlying and time.
-  public var listedExpiries: [FeedKey] { marks.groups.map(\.key) }
+  /// The expiries that have listed instruments, ascending by underlying and time. A perpetual is none of them, so the
+  /// oracle takes no price for it and its mark is the index (PERP-1, PERP-2).
+  public var listedExpiries: [FeedKey] { marks.groups.compactMap { $0.key.isPerpetual ? nil : $0.key } }
 
   private var priceStamp: PriceStamp {
     PriceStamp(
@@ -70,6 +71,12 @@ extension MarketState {
     marks[number].kind.payoff(strike: marks[number].id.strike, price: max(0, price))
   }
 
+  /// The same less a perpetual's funding total, which is what a position's entry value is held against (PERP-3).
+  public func bookedPayoff(of id: InstrumentID, at price: Price) -> BookedPrice {
+    let total = Mutant.has(.settlementForgetsFunding) ? .zero : funding.total(of: id)
+    return total.book((id.kind ?? .future).payoff(strike: id.strike, price: max(0, price)))
+  }
+
   // MARK: Rates
 
   private var indexRounds: [FeedRecord?] { terms.underlyings.indices.map { feed(FeedKey(UnderlyingID($0))) } }
@@ -99,7 +106,11 @@ extension MarketState {
   // MARK: Sources
 
   private func markSources(reusing other: Marks?) -> [MarkSource?] {
-    marks.groups.map { markSource(of: $0, reusing: other) }
+    marks.groups.map { group in
+      var source = markSource(of: group, reusing: other)
+      if group.key.isPerpetual { source?.funding = funding.total(of: InstrumentID(perpetualOf: group.key.underlying)) }
+      return source
+    }
   }
 
   /// In the last half hour before an expiry, marks follow the expected settlement price (MARK-1).

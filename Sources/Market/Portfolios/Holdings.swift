@@ -11,6 +11,7 @@ public struct Holding: Sendable {
   /// The lots of the position, which are negative if it is short.
   public var quantity: Quantity = 0
   /// What the open lots were traded for, with the sign of the position. A future is worth its mark less this.
+  /// For a perpetual both are booked prices (PERP-3).
   public var entry: Amount = 0
   /// The slot of its record in the table of positions, or -1 if it has no position.
   var slot: Int32 = -1

@@ -80,7 +80,7 @@ extension Portfolios {
 
   /// Books a trade: `first` gets the signed `lots` from `second`, and pays it the signed `cash`. Each pays its own fee.
   ///
-  /// - Parameter premium: The value of the lots at the trade's price, at which they enter both positions.
+  /// - Parameter premium: The value of the lots at the trade's booked price, at which they enter both positions.
   /// - Returns: The change of the open interest in lots, and what each party has realised on a future.
   public mutating func trade(
     _ lots: Quantity, of instrument: InstrumentIndex, premium: Amount, cash: Amount, _ first: Party, _ second: Party

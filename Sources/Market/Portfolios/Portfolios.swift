@@ -10,6 +10,7 @@
 //
 // - A *holding* is an account's position in one instrument, together with its open orders there.
 // - *Equity* is cash plus the value of the positions at their *marks*, the prices at which the house values them.
+// - A perpetual's positions are entered and valued at *booked* prices, which are the plain ones less its funding total.
 // - A *scenario* is one of 40 moves of price and volatility. Its place in an array of results is its *slot*.
 // - A smile changes its *shape* when the volatilities at its five *knots* move apart. The loss when every knot of every
 //   expiry moves against an account counts as one more scenario. So does the loss when every forward does.

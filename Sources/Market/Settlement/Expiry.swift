@@ -16,6 +16,7 @@ extension Settlement {
     for expiry in due {
       for number in expiry.instruments { trading.expire(number, in: &market) }
     }
+    Self.endPerpetuals(trading: &trading, in: &market)
   }
 
   /// The expiries whose time has come, each with those of its instruments whose state is wanted, sorted.
@@ -60,6 +61,7 @@ extension Settlement {
       }
       settle(expiry.key, expiry.instruments, at: mean, trading: &trading, in: &market)
     }
+    settlePerpetuals(trading: &trading, in: &market)
   }
 
   /// Settles an expiry of a shard at its anchor's price. The shard's own clock may be a moment behind, so this first
@@ -91,7 +93,7 @@ extension Settlement {
 
   /// Pays the holders, now or over the next blocks, and marks the instruments as settled. If neither way of paying is
   /// possible, nothing changes.
-  private mutating func settle(
+  mutating func settle(
     _ key: FeedKey, _ instruments: [InstrumentIndex], at mean: SettlementMean, trading: inout Trading,
     in market: inout MarketState
   ) {
@@ -115,6 +117,7 @@ extension Settlement {
   /// that never had a price cannot settle, but nobody can hold them either, so they go at the same time.
   public mutating func pruneInstruments(trading: inout Trading, in market: inout MarketState) {
     let cutoff = market.marketNow - Limits.pruneAfter
+    Self.prunePerpetuals(endedBy: cutoff, trading: &trading, in: &market)
     guard market.marks.groups.contains(where: { $0.key.expiry <= cutoff }) else { return }
     for group in market.marks.groups where group.key.expiry <= cutoff {
       let indexKey = FeedKey(group.key.underlying)

@@ -38,7 +38,7 @@ extension Settlement {
     var payments: [Payment] = []
     for holding in market.portfolios.positions(in: instruments) {
       let instrument = market.marks[holding.instrument]
-      let value = holding.quantity &* instrument.kind.payoff(strike: instrument.id.strike, price: price)
+      let value = market.bookedPayoff(of: instrument.id, at: price).value(of: holding.quantity)
       // An option's premium was paid when it traded. A future cost nothing then, so its entry value is due now.
       let amount = instrument.kind == .future ? value &- holding.entry : value
       payments.append(

@@ -15,10 +15,12 @@
 // 3. `bookPayoffs`: an expiry with very many positions has its payoffs fixed in step 2, and booked over several blocks.
 // 4. `pruneInstruments`: after a day of market time, its instruments are delisted.
 //
+// A perpetual passes through the same steps if a quorum ends it. PerpetualEnding.swift has its times and its price.
+//
 // What it may touch
 //
 // It owns the table of holds. It reads the rulebook, the marks and the oracle's prices. It changes cash and positions in
-// `Portfolios`, drops a settled expiry's feed from `Oracle`, and asks `Trading` to change the instruments' states. It
+// `Portfolios`, drops a settled expiry's feed from `Oracle`, ends a perpetual's funding, and asks `Trading` to change the instruments' states. It
 // checks no margin: an account that cannot afford its loss is left to default management.
 //
 // Invariants

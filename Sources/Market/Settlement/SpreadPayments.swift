@@ -19,7 +19,7 @@ extension Settlement {
     guard market.era.rules.spreadsSettlement, market.era.checksSolvency else { return nil }
     guard !market.isShard else { return nil }
     var payoffs = Payoffs(repeating: nil, count: market.marks.instruments.count)
-    for number in instruments { payoffs[number.offset] = market.payoff(of: number, at: price) }
+    for number in instruments { payoffs[number.offset] = market.bookedPayoff(of: market.marks[number].id, at: price) }
     let positionsMax = Limits.payoffsPerBlock.upperBound
     guard let fixed = market.portfolios.fix(payoffs, in: Int(key.underlying), ifMoreThan: positionsMax) else {
       return nil
@@ -73,15 +73,20 @@ extension Settlement {
     var payoffs = Payoffs(repeating: nil, count: market.marks.instruments.count)
     for number in expired.flatMap(\.instruments) {
       let record = trading.record(of: number, in: market)
-      if record.state == .settled { payoffs[number.offset] = market.payoff(of: number, at: record.settlementPrice) }
+      if record.state == .settled {
+        payoffs[number.offset] = market.bookedPayoff(of: market.marks[number].id, at: record.settlementPrice)
+      }
     }
     return payoffs
   }
 
-  /// The expiries whose time has come. Any of them may have been settled with payoffs that are not booked yet.
+  /// The expiries whose time has come, and the perpetuals that have ended. Any of them may have been settled with payoffs that are not booked yet.
   private static func expiriesThatMayBeUnpaid(in market: MarketState) -> [ExpiryGroup] {
     guard market.era.rules.spreadsSettlement else { return [] }
     let now = market.marketNow
-    return market.marks.groups.filter { $0.key.expiry <= now }
+    return market.marks.groups.filter { group in
+      guard group.key.isPerpetual else { return group.key.expiry <= now }
+      return market.funding[InstrumentID(perpetualOf: group.key.underlying)]?.endedAt != nil
+    }
   }
 }

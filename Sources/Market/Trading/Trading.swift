@@ -51,6 +51,7 @@
 // - Combos: their listing, and their matching against their own book and their legs' books.
 // - Quotes: mass quotes, market maker protection, the dead man's switch, and orders priced in volatility.
 // - OffBook: negotiated trades and position transfers.
+// - Funding: what the book of a perpetual adds to its funding rate.
 // - Instruments: listing, delisting, and the states of an instrument.
 // - Delegation: what a delegated key may do, and which orders it has placed.
 // - State: savepoints, and how the indices follow the tables.
@@ -62,7 +63,7 @@
 //
 // Only this module writes Trading's tables and indices. Everything else arrives as the last parameter, `in market:`.
 // There Trading reads the rules, the prices and the delegations. It changes portfolios (cash, positions and the margin
-// that orders reserve), the list of instruments in the marks, client ids, the event log with its counters, and the
+// that orders reserve), the list of instruments in the marks, the funding periods, client ids, the event log with its counters, and the
 // receipt and budgets of the open transaction. It also revokes a delegated key, because that cancels the key's orders.
 // It cannot see default management, custody or settlement, and it never changes an oracle price.
 //

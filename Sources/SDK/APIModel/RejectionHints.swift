@@ -50,6 +50,7 @@ extension RejectionCode {
     case .notAccepted: "The recipient must run `novation account accept` with the same positions and amount."
     case .notFlat: "Cancel the orders and close the positions first, or use a new sub-account."
     case .noCombos: "Use `novation rfq`, or trade from an account with portfolio margin."
+    case .noPerpetuals: "Use a dated future, or hold the perpetual in an account with portfolio margin."
     case .selfTrade: "Cancel the resting order first, or choose another --self-trade mode."
     case .bookFull: "Improve the price or increase the size."
     case .unknownSource, .tooSmall:

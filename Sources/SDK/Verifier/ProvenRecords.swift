@@ -124,7 +124,8 @@ struct ProvenRecords {
       case ClearingTable.positions:
         let key: PositionKey = try Self.decode(item.key, name)
         owner = key.account
-        positions.append((key.instrument, Self.document(key, try Self.decode(item.value, name), underlyings)))
+        let total = try fundingTotal(of: key.instrument)
+        positions.append((key.instrument, Self.document(key, try Self.decode(item.value, name), total, underlyings)))
       case ClearingTable.orders:
         let key: OrderKey = try Self.decode(item.key, name)
         let record: OrderRecord = try Self.decode(item.value, name)
@@ -136,7 +137,7 @@ struct ProvenRecords {
         owner = record.account
         let document = TriggerDocument(TriggerView(key.id, record), underlyings: underlyings)
         triggers.append((key.id, .object(JSONValue.members(of: document))))
-      case BlockRecord.table, ClearingTable.solvency: continue
+      case BlockRecord.table, ClearingTable.solvency, ClearingTable.funding: continue
       default: throw ProofFault("\(name) is from table \(item.table.rawValue), which holds no account data")
       }
       guard owner == account else { throw ProofFault("\(name) belongs to another account") }
@@ -175,15 +176,23 @@ struct ProvenRecords {
     ])
   }
 
+  /// A perpetual's entry value says nothing without its funding total, so the proof must have that record too (PERP-3).
+  private func fundingTotal(of id: InstrumentID) throws(ProofFault) -> FundingTotal {
+    guard id.isPerpetual else { return .zero }
+    guard let item = items.first(where: { $0.table == ClearingTable.funding && $0.key == id.wireBytes }) else {
+      throw ProofFault("the funding record of a perpetual is not in the proof")
+    }
+    let record: FundingRecord = try Self.decode(item.value, "the funding record")
+    return record.total
+  }
+
   private static func document(
-    _ key: PositionKey, _ record: PositionRecord, _ underlyings: [UnderlyingTerms]
+    _ key: PositionKey, _ record: PositionRecord, _ total: FundingTotal, _ underlyings: [UnderlyingTerms]
   ) -> JSONValue {
-    // Entry is price per lot times signed lots, so this is the price of a contract.
-    let average = Int128(record.entry) * Int128(Limits.pricePerLot) / Int128(max(1, record.quantity.magnitude))
-    return .object([
+    .object([
       "instrument": .string(InstrumentName.format(key.instrument, underlyings: underlyings)),
       "quantity": .string(lots(record.quantity)),
-      "averagePrice": .string(money(Int64(clamping: Int128(record.quantity.signum()) * average))),
+      "averagePrice": .string(money(total.breakEvenPrice(of: record))),
     ])
   }
 

@@ -40,7 +40,8 @@ final class RiskMarket: RiskSuite {
   /// `funds` are in USD: Alice's, Bob's, Carol's, and those of the keys after hers.
   init(
     funds: [Int64] = [20_000, 1_000_000, 1_000_000], insurance: Int64 = 0, listing more: [InstrumentID] = [],
-    version: ProtocolVersion = newestProtocolVersion, configure: (inout MarketGenesis) -> Void = { _ in }
+    bases: [FeedKey: Int64] = [:], version: ProtocolVersion = newestProtocolVersion,
+    configure: (inout MarketGenesis) -> Void = { _ in }
   ) {
     var genesis = Market.genesis(liquidation: LiquidationParameters())
     genesis.accounts = zip(9..., [100_000_000] + funds).map {
@@ -53,6 +54,7 @@ final class RiskMarket: RiskSuite {
     (genesis.liquidation.insurance, genesis.liquidation.grace) = (usd(insurance), 2 * second)
     (genesis.liquidation.auctionTurns, genesis.liquidation.lastTurns) = (4, 3)
     configure(&genesis)
+    self.bases = bases
     market = Market(genesis, priced: false, version: version)
     price(100_000)
   }

@@ -54,6 +54,10 @@ extension FuzzTarget {
         .settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3), .measure(raised),
         .validatorChange(changeOutcomes[1]),
         .depositWaiting(account: correction.booked.account, amount: 2, reference: correction.reference, due: 3),
+        .funding(
+          FundingEvent(
+            instrument: InstrumentID(perpetualOf: 0), total: FundingTotal(perLot: 2), previous: .zero, mark: 3,
+            rate: FundingRate(carryPpb: 4, premiumPpb: -5))),
       ]).map {
         Event(sequence: 1, kind: $0)
       }

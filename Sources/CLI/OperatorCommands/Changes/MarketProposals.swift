@@ -63,13 +63,19 @@ extension ValidatorCommand.Propose {
       try await options.propose(change, try await options.validators())
     }
 
-    /// Only the value of an underlying needs the node, which knows their symbols.
+    /// Only the values of underlyings and of perpetuals need the node, which knows the symbols and the protocol version.
     private func marketParameters() async throws -> [MarketParameter] {
       let names = pairs.map { $0.name.lowercased() }
-      guard names.contains(where: { $0.contains("allowance") || $0.contains("ppm.") }) else {
+      let namesPerpetuals = names.contains { $0.hasPrefix("perpetual.") || $0.hasPrefix("funding.") }
+      guard namesPerpetuals || names.contains(where: { $0.contains("allowance") || $0.contains("ppm.") }) else {
         return MarketParameter.all
       }
       let rules = ProtocolRules(version: try await options.signing.protocolVersion())
+      guard rules.hasPerpetuals || !namesPerpetuals else {
+        throw CommandFailure(
+          .failed, "perpetuals need protocol version 7, but the network runs version \(rules.version)",
+          hint: "nothing was sent")
+      }
       guard rules.boundsGapLosses else {
         throw CommandFailure(
           .failed, "values for one underlying need protocol version 4, but the network runs version \(rules.version)",

@@ -9,6 +9,10 @@ package struct BlockProgress: Sendable {
   var holdsAnyAccount: Bool = false
   /// What deliveries have brought to a shard, and the block's prices have yet to apply (SHARD-2).
   var anchorNews: [AnchorNews] = []
+  /// How many of the block's events have been searched for changes in the books of perpetuals (PERP-6).
+  var measuredEvents: Int = 0
+  /// A bit for each underlying whose perpetual has to be measured again.
+  var changedPerpetuals: UInt64 = 0
   /// Set by `HousePort.refuse`, and cleared before each request.
   var refusal: RejectionCode?
 

@@ -50,7 +50,7 @@ extension ClearingHouse {
     progress.firstOfCommands = market.totals.nextEvent
     // 5. Observations, deposits and cancels.
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
-    // 6. New prices, with their settlements, margin calls and debts.
+    // 6. New prices, with their funding, settlements, margin calls and debts.
     applyPrices(before: input.transactions)
     trading.endExitsOfClosedPositions(in: &market)
     bookPayoffs(before: input.transactions)
@@ -109,6 +109,7 @@ extension ClearingHouse {
     invariant(
       !market.oracle.hasObservedFeeds && progress.anchorNews.isEmpty,
       "observations arrived after the rounds were completed")
+    measureChangedPremiums()
     custody.postponeWithdrawals(past: input.timestamp, in: market)
     let now = market.now
     // Whoever has signed for an account has shown that it is theirs, so its deposits are final (CUSTODY-11).

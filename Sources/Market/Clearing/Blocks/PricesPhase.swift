@@ -7,6 +7,7 @@ extension ClearingHouse {
   mutating func applyPrices(before inputs: [TransactionInput]) {
     // Today's rules have nothing to do before the prices.
     EarlierRules.prepareForPrices(defaults: defaults, in: &market)
+    measureChangedPremiums()
     // Whether prices have changed is told by stored counters, so that a restarted node checks margins in the same blocks.
     let roundsBefore = market.totals.rounds
     let settledBefore = market.totals.settledInstruments
@@ -16,10 +17,12 @@ extension ClearingHouse {
 
     // An expiry that a minute without prices has made final is not settled on later ones (rule 27).
     settleExpiries()
-    completeRounds()
+    let indexRounds = completeRounds()
     followAnchor()
+    accrueFunding(after: indexRounds)
     if market.areMarksOutdated { market.refreshMarks() }
     trading.openPending(in: &market)
+    measurePremiums(after: indexRounds)
     settleExpiries()
     settlement.pruneInstruments(trading: &trading, in: &market)
     if trading.listByRules(in: &market) { market.refreshMarks() }
@@ -76,22 +79,26 @@ extension ClearingHouse {
     RoundContext(now: market.now, isHeld: market.block.isHeld, expiries: market.listedExpiries)
   }
 
-  private mutating func completeRounds() {
-    guard market.oracle.hasObservedFeeds else { return }
+  /// Returns the new rounds of indexes, in ascending order of underlying.
+  private mutating func completeRounds() -> [CompletedRound] {
+    guard market.oracle.hasObservedFeeds else { return [] }
     var context = roundContext
     context.heldNewExpiries = context.expiries.filter {
       !market.oracle.tables.feeds.contains($0) && trading.isHeld($0, in: market)
     }
     var underlyings: Set<UnderlyingID> = []
+    var indexRounds: [CompletedRound] = []
     for feed in market.oracle.takeObservedFeeds(context, under: market.rulebook) {
       guard let round = market.oracle.completeRound(of: feed, context, under: market.rulebook) else { continue }
       publish(round)
       underlyings.insert(feed.underlying)
+      if feed.expiry == 0 { indexRounds.append(round) }
     }
     // Only now is it known which expiries have got no round of their own (CARRY-2).
     for expiry in context.expiries where underlyings.contains(expiry.underlying) {
       if let round = market.oracle.carrySurface(of: expiry, context, under: market.rulebook) { publish(round) }
     }
+    return indexRounds
   }
 
   /// Tells the other parts of a round that the oracle has completed.

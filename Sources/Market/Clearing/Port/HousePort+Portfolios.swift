@@ -147,6 +147,8 @@ extension HousePort {
       guard let number = portfolios.marks.numbers[position.instrument],
         let record = house.trading.tables.instruments[position.instrument], let kind = position.instrument.kind
       else { throw Rejection(.unknownInstrument) }
+      // A portfolio must have the same value in any house, and each house has a funding total of its own (PERP-8).
+      guard !position.instrument.isPerpetual else { throw Rejection(.noPerpetuals) }
       guard house.record(of: number).state == .open else {
         throw Rejection(.instrumentNotOpen)
       }

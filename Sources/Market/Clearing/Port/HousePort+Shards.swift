@@ -6,20 +6,22 @@ public import Primitives
 // MARK: - On an anchor
 
 extension HousePort {
-  /// What this block has listed, settled, restricted and reopened so far.
+  /// What this block has listed, settled, restricted and reopened so far. Shards are not told of perpetuals (PERP-8).
   public var marketUpdates: [MarketUpdate] {
     var updates: [MarketUpdate] = []
     for place in market.log.events.indices {
       switch market.log.events[place].kind {
       case .listed(let id): if let listing = listing(of: id) { updates.append(.listing(listing)) }
-      case .expirySettled(let underlying, let expiry, let price, _, _):
+      case .expirySettled(let underlying, let expiry, let price, _, _) where expiry != InstrumentID.perpetualExpiry:
         updates.append(.settlement(FeedKey(underlying, expiry), price))
       case .measure(let event): updates.append(.listing(ControlUpdate.measure(event).listing))
       default: break
       }
     }
     return updates
-      + house.trading.restated.sorted().map { .listing(ControlUpdate.state($0, chosenState(of: $0)).listing) }
+      + house.trading.restated.filter { !$0.isPerpetual }.sorted().map {
+        .listing(ControlUpdate.state($0, chosenState(of: $0)).listing)
+      }
   }
 
   /// HALT-9: what a new shard must hear after the listings.
@@ -92,12 +94,16 @@ extension HousePort {
     }
   }
 
+  /// The contracts that a shard can hold, ascending.
   private var instruments: [(id: InstrumentID, number: InstrumentIndex)] {
-    portfolios.marks.numbers.filter { !$0.key.isCombo }.map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+    portfolios.marks.numbers.filter { !$0.key.isCombo && !$0.key.isPerpetual }.map { ($0.key, $0.value) }.sorted {
+      $0.0 < $1.0
+    }
   }
 
   private func listing(of id: InstrumentID) -> Listing? {
-    guard !id.isCombo, let record = house.trading.tables.instruments[id], !record.state.hasExpired else { return nil }
+    guard !id.isCombo, !id.isPerpetual, let record = house.trading.tables.instruments[id], !record.state.hasExpired
+    else { return nil }
     return Listing(instrument: id, tick: record.tick, lot: record.lot)
   }
 }

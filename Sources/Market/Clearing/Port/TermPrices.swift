@@ -124,6 +124,8 @@ extension ClearingHouse {
       guard let number = market.marks.numbers[id], let record = trading.tables.instruments[id] else {
         throw Rejection(.unknownInstrument)
       }
+      // A term ends with its expiry, and a seat has no place for funding (PERP-8).
+      guard !id.isPerpetual else { throw Rejection(.noPerpetuals) }
       guard !record.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
       numbers.append(number)
     }
@@ -154,7 +156,7 @@ extension HousePort {
   public var hasFreshTerm: Bool {
     let now = marketTime
     return portfolios.marks.groups.contains { group in
-      guard group.key.expiry > now,
+      guard group.key.expiry > now, !group.key.isPerpetual,
         market.permits(.irreversible, market.priceStanding(of: FeedKey(group.key.underlying)))
       else { return false }
       // Their order differs after a restart.

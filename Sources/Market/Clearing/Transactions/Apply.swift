@@ -7,6 +7,7 @@ extension ClearingHouse {
   /// Without arguments it opens an internal transaction, for work that the engine starts itself.
   mutating func openTransaction(hash: Digest = .zero, input: UInt32 = 0) {
     invariant(market.block.isOpen, "a transaction outside a block")
+    measureChangedPremiums()
     // The audit of caches pauses from an upgrade until that block's prices, because so long the marks follow the old rules.
     if rebuildsBeforeTransactions, market.areMarksUnderPresentRules { rebuildIndices() }
     market.portfolios.beginStep()

@@ -85,6 +85,7 @@ struct AccountExcerpt: Sendable {
       for leg in combo.legs { copyInstrument(leg.instrument, from: source) }
       return
     }
+    house.market.funding.copy(id, from: source.market.funding)
     house.market.oracle.copyFeed(FeedKey(id.underlying), from: source.market.oracle)
     house.market.oracle.copyFeed(FeedKey(id.underlying, id.expiry), from: source.market.oracle)
   }

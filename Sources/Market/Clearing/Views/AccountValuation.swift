@@ -30,9 +30,10 @@ public struct AccountValuation: Sendable {
   /// It prices every position.
   public var greeks: AccountGreeks { greeksInputs.greeks }
 
-  /// The marked value of one of the view's positions, less its cost. Nil if it has no mark.
+  /// The marked value of one of the view's positions, less its cost and its funding. Nil if it has no mark.
   public func unrealised(_ position: PositionView) -> Amount? {
     guard let mark = position.markPrice, let cost = costs[position.instrument] else { return nil }
-    return Amount(clamping: Int128(mark / Limits.pricePerLot) * Int128(position.quantity) - Int128(cost))
+    let booked = position.fundingTotal.book(mark / Limits.pricePerLot)
+    return Amount(clamping: Int128(booked.perLot) * Int128(position.quantity) - Int128(cost))
   }
 }

@@ -49,7 +49,8 @@ extension PositionView {
   /// A position whose payoff is fixed and not yet booked shows that payoff as its mark.
   fileprivate init(_ holding: Holding, trading: borrowing Trading, in market: borrowing MarketState) {
     let number = holding.instrument
-    let average = Int128(holding.entry) * Int128(Limits.pricePerLot) / Int128(max(1, holding.quantity.magnitude))
+    let total = market.funding.total(of: market.marks[number].id)
+    let average = total.breakEvenPrice(of: PositionRecord(quantity: holding.quantity, entry: holding.entry))
     var markPrice = market.marks[number].price
     if market.portfolios.isUnpaid(number) {
       let settlementPrice = trading.record(of: number, in: market).settlementPrice
@@ -57,6 +58,7 @@ extension PositionView {
     }
     self.init(
       instrument: market.marks[number].id, quantity: holding.quantity,
-      averagePrice: Int64(clamping: Int128(holding.quantity.signum()) * average), markPrice: markPrice)
+      averagePrice: average, markPrice: markPrice)
+    fundingTotal = total
   }
 }

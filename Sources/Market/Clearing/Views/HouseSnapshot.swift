@@ -13,7 +13,7 @@ public struct HouseSnapshot: Sendable {
     public let cash: Amount
     /// Its contribution to the default fund.
     public let fundShare: Amount
-    /// What its futures cost.
+    /// What its futures cost, with the funding of its perpetuals, so that they can be valued at plain prices.
     fileprivate let entry: Amount
     fileprivate let positions: Range<Int>
   }
@@ -46,13 +46,16 @@ public struct HouseSnapshot: Sendable {
       if let number = house.market.portfolios.find(key.id) { shares[number] = house.defaults.fundShares[key]?.amount }
     }
     let isFuture = house.market.marks.instruments.map { $0.kind == .future }
+    let funding = house.market.marks.instruments.map(\.funding)
     positions.reserveCapacity(house.market.portfolios.tables.positions.count)
     for number in house.market.portfolios.traders {
       let first = positions.count
       var entry: Amount = 0
       for held in house.market.portfolios.holdings(of: number) where held.quantity != 0 {
         positions.append((held.instrument.offset, held.quantity))
-        if isFuture[held.instrument.offset] { entry &+= held.entry }
+        if isFuture[held.instrument.offset] {
+          entry &+= held.entry &+ held.quantity &* funding[held.instrument.offset].perLot
+        }
       }
       let (cash, share) = (house.market.portfolios.cash(number), shares[number] ?? 0)
       guard positions.count > first || cash < 0 || share > 0 else { continue }

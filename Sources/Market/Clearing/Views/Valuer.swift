@@ -14,7 +14,7 @@ public struct Valuer {
   public struct Position: Sendable {
     public let instrument: InstrumentID
     public var lots: Quantity = 0
-    /// What a future was opened at. Zero for an option, whose premium is paid.
+    /// What a future was opened at, in booked prices (PERP-3). Zero for an option, whose premium is paid.
     public var entry: Amount = 0
 
     public init(_ instrument: InstrumentID) { self.instrument = instrument }
@@ -32,7 +32,7 @@ public struct Valuer {
       oracle.feeds.id, oracle.surfaces.id,
       oracle.smiles.id, oracle.ranges.id,
       oracle.history.id, oracle.anchorHistories.id, OutageTable.addOns, SealQueueTable.status, GovernanceTable.versions,
-      GovernanceTable.activations, GovernanceTable.parameters,
+      GovernanceTable.activations, GovernanceTable.parameters, ClearingTable.funding,
     ]
   }()
 
@@ -70,6 +70,9 @@ public struct Valuer {
     guard record.state == .settled else { return priced.market.marks[number].price }
     return priced.market.payoff(of: number, at: record.settlementPrice) &* Limits.pricePerLot
   }
+
+  /// What lies between an instrument's mark and the entry values of its positions. Zero unless it is a perpetual (PERP-3).
+  public func fundingTotal(of id: InstrumentID) -> FundingTotal { priced.market.funding.total(of: id) }
 
   /// The equity and margins of traders and pools, in their order. Each takes as much memory as in a running engine, so pass a
   /// large market in parts.

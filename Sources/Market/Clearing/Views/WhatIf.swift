@@ -68,6 +68,7 @@ extension AccountExcerpt {
   private func terms(of trade: WhatIf.Trade, by account: AccountIndex) throws(WhatIfFault) -> (InstrumentIndex, Price) {
     let id = trade.instrument
     guard !id.isCombo, let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
+    try requireMayHold(id, account)
     guard let markPerLot = house.market.marks[number].mark else { throw .noPrice(id) }
     let price = trade.price ?? markPerLot * Limits.pricePerLot
     guard (0...Limits.maxPrice).contains(price), price.isMultiple(of: Limits.pricePerLot) else { throw .badPrice(id) }
@@ -83,6 +84,7 @@ extension AccountExcerpt {
     guard let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
     guard house.market.marks[number].mark != nil else { throw .noPrice(id) }
     if id.isCombo, house.market.portfolios.isCollateralised(account) { throw .noInstrument(id) }
+    try requireMayHold(id, account)
     let weight = house.market.marks[number].weight
     guard (1...Limits.maxOrderQuantity).contains(order.lots),
       house.market.portfolios[account].grossLots + order.lots * weight <= Limits.maxAccountLots
@@ -100,6 +102,10 @@ extension AccountExcerpt {
     else { throw .badMove(move.underlying) }
     let expiries = house.market.listedExpiries
     house.market.oracle.suppose(move, expiries: expiries, under: house.market.rulebook)
+  }
+
+  private func requireMayHold(_ id: InstrumentID, _ account: AccountIndex) throws(WhatIfFault) {
+    do { try house.market.portfolios.requireMayHold(id, account) } catch { throw .perpetualNeedsMargin(id) }
   }
 
   private func unexpiredInstrument(_ id: InstrumentID) -> InstrumentIndex? {

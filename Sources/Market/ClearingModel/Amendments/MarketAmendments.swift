@@ -33,8 +33,8 @@ public struct MarketAmendments: TableRecord, Hashable {
   private var revision: UInt64 = 0
   /// In force, ascending by code.
   private var settings: [MarketSetting] = []
-  /// GAP-2, RAISE-4, CUSTODY-10: the same for what version 3 does not know: the values of single underlyings, and custody limits
-  /// without that section in the genesis.
+  /// GAP-2, RAISE-4, CUSTODY-10: the same for what version 3 does not know: the values of single underlyings and of
+  /// perpetuals, and custody limits without that section in the genesis.
   private var newer: [MarketSetting] = []
   /// At most one for each parameter, in the order in which they apply.
   public private(set) var announced: [Announcement] = []
@@ -141,7 +141,7 @@ public struct MarketAmendments: TableRecord, Hashable {
     announced.removeFirst(due.count)
     for entry in due {
       let section = entry.setting.parameter?.section
-      let isNewer = section?.isByUnderlying == true || section == .custody && !genesisHasCustody
+      let isNewer = section?.isInNoGenesis == true || section == .custody && !genesisHasCustody
       let list: WritableKeyPath<Self, [MarketSetting]> = isNewer ? \.newer : \.settings
       // A resumed genesis may have gained the section.
       newer.removeAll { $0.code == entry.setting.code }
@@ -173,13 +173,13 @@ public struct MarketAmendments: TableRecord, Hashable {
 
   // MARK: Shards
 
-  /// GOV-8: without keys and custody, which a shard does not have.
+  /// GOV-8: without keys, custody and perpetuals, which a shard does not have (PERP-8).
   public var forShards: MarketAmendments {
     var shared = self
     shared.holders = []
-    shared.settings.removeAll { $0.parameter?.section == .custody }
-    shared.newer.removeAll { $0.parameter?.section == .custody }
-    shared.announced.removeAll { $0.setting.parameter?.section == .custody }
+    shared.settings.removeAll(where: \.staysOnAnchor)
+    shared.newer.removeAll(where: \.staysOnAnchor)
+    shared.announced.removeAll(where: \.setting.staysOnAnchor)
     return shared
   }
 
@@ -227,11 +227,21 @@ public struct MarketAmendments: TableRecord, Hashable {
     announced = try reader.readArray(limit: MarketChange.settingsMax)
     newer = announced.prefix {
       $0.change == 0 && $0.from == Self.inForce
-        && $0.setting.parameter.map { $0.section.isByUnderlying || $0.section == .custody } == true
+        && $0.setting.parameter.map { $0.section.isInNoGenesis || $0.section == .custody } == true
     }.map(\.setting)
     announced.removeFirst(newer.count)
     underlyings = try reader.readArray(limit: Limits.maxUnderlyings)
     holders = try reader.readArray(limit: MarketRole.allCases.count)
+  }
+}
+
+extension MarketParameter.Section {
+  fileprivate var isInNoGenesis: Bool { isByUnderlying || concernsPerpetuals }
+}
+
+extension MarketSetting {
+  fileprivate var staysOnAnchor: Bool {
+    parameter.map { $0.section == .custody || $0.section.concernsPerpetuals } ?? false
   }
 }
 

@@ -11,9 +11,15 @@ public struct MarketParameter: Sendable {
     case gaps
     /// RAISE-4
     case ranges
+    /// PERP-6
+    case funding
+    /// PERP-9
+    case perpetuals
 
     /// Whether each underlying has its own parameter, whose name ends in the underlying's symbol.
-    public var isByUnderlying: Bool { self == .gaps || self == .ranges }
+    public var isByUnderlying: Bool { self == .gaps || self == .ranges || self == .perpetuals }
+
+    var concernsPerpetuals: Bool { self == .funding || self == .perpetuals }
   }
 
   public enum Unit: Sendable {
@@ -59,6 +65,10 @@ public struct MarketParameter: Sendable {
   /// The underlying's number is added.
   private static let allowanceCode: UInt8 = 128
   private static let rangeCode: UInt8 = 144
+  private static let perpetualCode: UInt8 = 160
+  /// PERP-6: the most that the premium can be for eight hours. No genesis states it, so it is not among `all`.
+  public static let premiumLimit: MarketParameter = Self(
+    176, .funding, "premiumLimitPpm", \.premiumLimitPpm, 0...10_000)
   /// The stop level covers a quarter of the price range, which must reach a future's step of 4 %.
   private static let safePriceRange: ClosedRange<Int64> = 160_000...900_000
 
@@ -68,6 +78,7 @@ public struct MarketParameter: Sendable {
     case .number(_, let range, .allowance): "funds, or from 0 to \(range.upperBound / 1_000_000)"
     case .number(_, let range, _) where section == .ranges: "0, or from \(range.lowerBound) to \(range.upperBound)"
     case .number(_, let range, let unit) where range.count == 1: unit.format(range.lowerBound)
+    case .number(_, _, .flag): "true or false"
     case .number(_, let range, let unit): "from \(unit.format(range.lowerBound)) to \(unit.format(range.upperBound))"
     case .tiers: "up to \(FeeSchedule.maxTiers) of TURNOVER:TAKER:MAKER, or none"
     case .sources: "the present sources and then new ones, up to \(CustodyTerms.maxSources)"
@@ -111,7 +122,21 @@ public struct MarketParameter: Sendable {
 
   /// What a quorum can set on a network, with the ranges that it must keep to.
   public static func governed(under rules: ProtocolRules, underlyings: [UnderlyingTerms]) -> [Self] {
-    all.map { $0.restricted(by: rules) } + ofEach(underlyings, under: rules)
+    all.map { $0.restricted(by: rules) } + ofEach(underlyings, under: rules) + ofPerpetuals(underlyings, under: rules)
+  }
+
+  /// The limit of the premium, and for each underlying whether it may have a perpetual (PERP-6, PERP-9).
+  private static func ofPerpetuals(_ underlyings: [UnderlyingTerms], under rules: ProtocolRules) -> [Self] {
+    guard rules.hasPerpetuals else { return [] }
+    return [premiumLimit] + underlyings.indices.map { perpetualSwitch(of: UnderlyingID($0), among: underlyings) }
+  }
+
+  /// PERP-9: turning it off ends the underlying's perpetual after the notice, and keeps it from being listed again.
+  public static func perpetualSwitch(of underlying: UnderlyingID, among underlyings: [UnderlyingTerms] = []) -> Self {
+    var parameter = Self(
+      perpetualCode &+ underlying, .perpetuals, "", \.perpetualSwitches[Int(underlying)], 0...1, .flag)
+    parameter.name = "perpetual.enabled." + underlyings.symbol(of: underlying)
+    return parameter
   }
 
   /// The parameters that each underlying has for itself: its gap allowance and its price range (GAP-2, RAISE-4).
@@ -126,6 +151,14 @@ public struct MarketParameter: Sendable {
   public init?(code: UInt8, underlyings: [UnderlyingTerms] = []) {
     if let found = Self.all.first(where: { $0.code == code }) {
       self = found
+      return
+    }
+    if code == Self.premiumLimit.code {
+      self = Self.premiumLimit
+      return
+    }
+    if case let underlying = code &- Self.perpetualCode, Int(underlying) < Limits.maxUnderlyings {
+      self = Self.perpetualSwitch(of: underlying, among: underlyings)
       return
     }
     if case let underlying = code &- Self.rangeCode, Int(underlying) < Limits.maxUnderlyings {
@@ -164,7 +197,7 @@ public struct MarketParameter: Sendable {
     "risk.maintenancePpm": 500_000...1_000_000, "liquidation.graceSeconds": 0...600,
   ]
 
-  /// Ascending by code, without the values of single underlyings.
+  /// Those of a genesis, ascending by code. The values of single underlyings and of perpetuals are not among them.
   public static let all: [MarketParameter] = [
     Self(1, .governance, "noticeSeconds", \.notice, 1...30 * day, .seconds),
     Self(10, .risk, "priceRangePpm", \.risk.priceRange, 10_000...900_000),
@@ -222,7 +255,9 @@ extension MarketSetting {
 
   /// GAP-2, SAFE-1: why a proposal cannot contain it under these rules, whatever the other terms are.
   public func fault(under rules: ProtocolRules) -> String? {
-    guard rules.boundsGapLosses, rules.requiresSafeTerms else { return EarlierRules.fault(in: self, under: rules) }
+    guard rules.boundsGapLosses, rules.requiresSafeTerms, rules.hasPerpetuals else {
+      return EarlierRules.fault(in: self, under: rules)
+    }
     guard let parameter, !parameter.section.isByUnderlying, parameter.section != .custody else { return nil }
     return parameter.restricted(by: rules).fault(in: value)
   }

@@ -19,6 +19,10 @@ public struct MarketTerms: Hashable, Sendable {
   package var allowances: [Amount]
   /// RAISE-4: the same for price ranges; 0 for none.
   package var priceRanges: [Int64] = Array(repeating: 0, count: Limits.maxUnderlyings)
+  /// PERP-6: the most that a perpetual's premium can be for eight hours.
+  public internal(set) var premiumLimitPpm: Int64 = 1_000
+  /// PERP-9: for every possible underlying, 1 if it may have a perpetual and otherwise 0.
+  var perpetualSwitches: [Int64] = Array(repeating: 1, count: Limits.maxUnderlyings)
   /// From their own record, which only the engine adds.
   public var controls: RiskControls = RiskControls()
 
@@ -48,6 +52,11 @@ public struct MarketTerms: Hashable, Sendable {
   /// RAISE-4, in ppm.
   public func leastPriceRange(of underlying: UnderlyingID) -> Int64 {
     max(risk.priceRange, Int(underlying) < priceRanges.count ? priceRanges[Int(underlying)] : 0)
+  }
+
+  /// False once a quorum has ended the underlying's perpetual (PERP-9).
+  public func allowsPerpetual(of underlying: UnderlyingID) -> Bool {
+    Int(underlying) < perpetualSwitches.count && perpetualSwitches[Int(underlying)] == 1
   }
 
   /// SAFE-1: a sentence for each value outside its safe range. A test network may do without liquidation.
@@ -121,6 +130,8 @@ public struct MarketTerms: Hashable, Sendable {
     }
     if parameter.section == .governance { return new < old && !isTestNetwork }
     if parameter.section == .gaps { return (new < 0 ? funds : new) > (old < 0 ? funds : old) && !isTestNetwork }
+    // A lower limit of the premium is the remedy against a trader who moves the funding, so it cannot wait (PERP-6).
+    if parameter.section == .funding { return new > old }
     return new > old || !["fees.takerPpm", "fees.makerPpm"].contains(parameter.name)
   }
 

@@ -1,7 +1,8 @@
 // What the model meant under earlier protocol versions. Old blocks replay through this, so it never changes.
 //
 // Version 1 marked options on SVI slices, which the upgrade to version 2 turns into smiles. Version 3 let a quorum change
-// the market's parameters, but had no parameters of single underlyings and no safe ranges.
+// the market's parameters, but had no parameters of single underlyings and no safe ranges. Those of perpetuals came with
+// version 7.
 
 import Governance
 import Pricing
@@ -11,6 +12,7 @@ enum EarlierRules {
   /// Why a proposal cannot contain a setting, whatever the other terms are (GAP-2, SAFE-1).
   static func fault(in setting: MarketSetting, under rules: ProtocolRules) -> String? {
     let parameter = setting.parameter
+    if parameter?.section.concernsPerpetuals == true { return "there is no parameter \(setting.code)" }
     if parameter?.section.isByUnderlying == true {
       return rules.boundsGapLosses ? nil : "there is no parameter \(setting.code)"
     }

@@ -255,6 +255,7 @@ extension EventKind: WireCodable {
       writer.write(change)
       writer.write(amount)
     case .offence(let offence): writer.write(offence)
+    case .funding(let funding): writer.write(funding)
     case .outageAddOn(let underlying, let rate, let next, let time):
       writer.write(underlying)
       for value in [rate, next, time] { writer.write(value) }
@@ -375,6 +376,7 @@ extension EventKind: WireCodable {
         try CancelReason(from: &reader))
     case .bond: self = .bond(account: try reader.readBytes32(), change: try reader.read(), amount: try reader.read())
     case .offence: self = .offence(try OffenceEvent(from: &reader))
+    case .funding: self = .funding(try FundingEvent(from: &reader))
     case .outageAddOn:
       self = .outageAddOn(
         underlying: try reader.read(), addOnPpm: try reader.read(), nextAddOnPpm: try reader.read(),

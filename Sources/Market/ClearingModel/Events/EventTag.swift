@@ -59,6 +59,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case validatorChange = 56
   case measure = 60
   case depositWaiting = 73
+  case funding = 74
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -76,7 +77,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
     case .validatorChange: 5
     case .triggerRetrying: 6
     case .triggerChanged: 7
-    case .depositWaiting: 7
+    case .depositWaiting, .funding: 7
     }
   }
 }
@@ -96,6 +97,7 @@ extension EventKind {
     case .book: .book
     case .orderCancelled: .orderCancelled
     case .price: .price
+    case .funding: .funding
     case .expirySettled: .expirySettled
     case .settled: .settled
     case .marginCall: .marginCall

@@ -171,7 +171,8 @@ public enum EventKind: Hashable, Sendable {
   case orderCancelled(OrderID, account: AccountID, instrument: InstrumentID, remaining: Quantity, CancelReason)
   /// A round of a feed is complete: the index (`expiry` 0) or the forward of an expiry.
   case price(underlying: UnderlyingID, expiry: Timestamp, round: Round, price: Price)
-  /// Every series of one expiry is settled, at once.
+  case funding(FundingEvent)
+  /// Every series of one expiry is settled, at once. For a perpetual the expiry is `InstrumentID.perpetualExpiry`.
   case expirySettled(underlying: UnderlyingID, expiry: Timestamp, price: Price, observations: UInt32, positions: UInt32)
   /// One position paid out; `amount` is what the account received (negative: paid).
   case settled(account: AccountID, instrument: InstrumentID, quantity: Quantity, amount: Amount)
@@ -183,7 +184,8 @@ public enum EventKind: Hashable, Sendable {
   case liquidation(LiquidationEvent)
   case liquidationEnded(account: AccountID)
   /// A position changed hands at the mark, without an order; `quantity` is what the receiver got, signed. `entry` is the value
-  /// that it has in both accounts' books: at the mark, or between accounts of one owner what it was opened at (P1).
+  /// that it has in both accounts' books: at the mark, or between accounts of one owner what it was opened at (P1). For a
+  /// perpetual, `price` is plain and `entry` is booked (PERP-3).
   case positionMoved(
     from: AccountID, to: AccountID, instrument: InstrumentID, quantity: Quantity, price: Price, entry: Amount)
   /// One layer of the waterfall paid for a defaulter.

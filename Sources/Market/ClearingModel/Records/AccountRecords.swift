@@ -51,7 +51,7 @@ public struct PositionRecord: TableRecord {
   /// Signed lots.
   public var quantity: Quantity
   /// Sum of price x signed lots of what is open: the average price is entry / quantity. For futures it is also what
-  /// has not been paid yet.
+  /// has not been paid yet. A perpetual counts with its `BookedPrice`.
   public var entry: Amount
 
   public init(quantity: Quantity, entry: Amount) {

@@ -29,4 +29,6 @@ public enum ClearingTable {
   public static var solvency: TableID { TableID(41) }
   /// At most one `RiskControls`.
   public static var controls: TableID { TableID(95) }
+  /// `FundingRecord` by `InstrumentID`.
+  public static var funding: TableID { TableID(167) }
 }

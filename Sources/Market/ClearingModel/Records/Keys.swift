@@ -74,6 +74,9 @@ extension InstrumentID: TableKey, WordHashable {
   public var underlying: UnderlyingID
   public var expiry: Timestamp
   @inlinable public var wordHash: UInt64 { WordHash.hash(UInt64(bitPattern: expiry), UInt64(underlying)) }
+  /// Whether it stands for a perpetual, which counts as an expiry of its own but has no feed (PERP-1).
+  @inlinable public var isPerpetual: Bool { expiry == InstrumentID.perpetualExpiry }
+
   @inlinable public init(_ underlying: UnderlyingID, _ expiry: Timestamp = 0) {
     self.underlying = underlying
     self.expiry = expiry

@@ -10,7 +10,7 @@ public struct InstrumentGreeks: Hashable, Sendable {
   public var forward: Price
   /// A year, in 1e-9, at its strike; 0 for a future.
   public var volatility: Int64
-  /// Left to the expiry, nanoseconds of market time.
+  /// Left to the expiry, nanoseconds of market time; 0 for a perpetual.
   public var remaining: Int64
   public var values: TheoreticalPrice
 

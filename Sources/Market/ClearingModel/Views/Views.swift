@@ -5,9 +5,12 @@ public import Primitives
 public struct PositionView: Hashable, Sendable {
   public var instrument: InstrumentID
   public var quantity: Quantity
+  /// For a perpetual it includes the funding so far, and so is the break-even price. It can then be negative (PERP-3).
   public var averagePrice: Price
   /// Nil before the first mark.
   public var markPrice: Price?
+  /// What lies between these prices and the booked ones of the position's record.
+  public var fundingTotal: FundingTotal = .zero
 
   package init(instrument: InstrumentID, quantity: Quantity, averagePrice: Price, markPrice: Price? = nil) {
     self.instrument = instrument
@@ -209,6 +212,7 @@ public struct InstrumentView: Hashable, Sendable {
   public var kind: InstrumentKind
   public var underlying: String
   public var strike: Price
+  /// Meaningless for a perpetual, which `id.isPerpetual` tells.
   public var expiry: Timestamp
   /// With the state that stale prices force upon it.
   public var state: InstrumentState

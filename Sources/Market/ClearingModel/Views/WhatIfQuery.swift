@@ -88,6 +88,8 @@ public enum WhatIfFault: Error, Hashable, Sendable {
   case noPrice(InstrumentID)
   case badQuantity(InstrumentID)
   case badPrice(InstrumentID)
+  /// A fully collateralised account cannot hold it (PERP-8).
+  case perpetualNeedsMargin(InstrumentID)
   case badCash
   case badMove(UnderlyingID)
 }

@@ -85,6 +85,7 @@ extension ForcedSale {
     _ takeover: Takeover, of number: InstrumentIndex, trading: inout Trading, in market: inout MarketState
   ) throws(Rejection) {
     let taker = takeover.taker
+    try market.portfolios.requireMayHold(market.marks[number].id, taker)
     let held = Int128(market.portfolios.held(account, number).magnitude)
     let bearable = Quantity(clamping: held * takeover.shareMaxPpm / Ppm.million)
     let wanted = lots(forShare: takeover.sharePpm, of: number, trading: trading, in: market)

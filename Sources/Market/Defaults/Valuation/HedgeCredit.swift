@@ -21,7 +21,7 @@ enum HedgeCredit {
     var total: Int128 = 0
     for (underlying, positions) in Dictionary(grouping: unexpired, by: { market.marks[$0.instrument].underlying }) {
       guard usable.contains(where: { market.marks[$0].underlying == underlying }) else { continue }
-      let firmValue = sum(over: positions) { market.portfolios.firmMark(of: $0) }
+      let firmValue = sum(over: positions) { market.portfolios.firmMark(of: $0).perLot }
       let bestPayoff = bestPayoff(of: positions, in: underlying, beside: usable, of: account, in: market)
       let credit = max(0, bestPayoff - firmValue) + worstLoss(of: positions, in: market)
       invariant(credit >= 0, "a credit lowers the equity")
@@ -40,7 +40,7 @@ enum HedgeCredit {
     let rangePpm = market.priceRange(UnderlyingID(underlying))
     func payoff(_ number: InstrumentIndex, after movePpm: Int64) -> Amount {
       let price = index + index * movePpm / Ppm.whole
-      return market.marks[number].kind.payoff(strike: market.marks[number].id.strike, price: price)
+      return market.bookedPayoff(of: market.marks[number].id, at: price).perLot
     }
 
     let atIndex = sum(over: positions) { payoff($0, after: 0) }

@@ -34,8 +34,7 @@ extension DefaultManagement {
       case .settlementSpread(let underlying, let expiry, let price, _):
         market.portfolios.count(spread: FeedKey(underlying, expiry), at: price, in: &gains)
       case .settled(let account, let id, let lots, _):
-        guard let kind = id.kind else { continue }
-        let payoff = kind.payoff(strike: id.strike, price: settlementPrice)
+        let payoff = market.bookedPayoff(of: id, at: settlementPrice)
         market.portfolios.count(settled: lots, of: PositionKey(account, id), at: payoff, in: &gains)
       default:
         continue

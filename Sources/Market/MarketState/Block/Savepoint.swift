@@ -10,6 +10,7 @@ extension MarketState {
   /// A place to return to inside a transaction.
   public struct Savepoint {
     fileprivate let portfolioTables: TableMarks
+    fileprivate let funding: Int
     fileprivate let log: EventLog.Savepoint
     fileprivate let touchCount: Int
     fileprivate let commandCount: Int
@@ -27,7 +28,8 @@ extension MarketState {
     invariant(transaction.isOpen, "a savepoint outside a transaction")
     portfolios.recordGapDebts()
     return Savepoint(
-      portfolioTables: portfolios.mark(), log: log.savepoint, touchCount: portfolios.touched.count,
+      portfolioTables: portfolios.mark(), funding: funding.savepoint(), log: log.savepoint,
+      touchCount: portfolios.touched.count,
       commandCount: commands.unstored.count, fillCount: transaction.outcome.fills.count,
       orderCount: transaction.outcome.orders.count, withdrawalCount: transaction.outcome.withdrawals.count,
       comboCount: transaction.outcome.combos.count)
@@ -71,10 +73,11 @@ extension MarketState {
 
   // MARK: The steps of a rollback
 
-  /// Step 1 undoes what no table holds.
+  /// Step 1 undoes what no index follows.
   public mutating func beginRollback(to point: Savepoint) {
     invariant(transaction.isOpen, "the savepoint belongs to a closed transaction")
     log.rollBack(to: point.log)
+    funding.restore(point.funding)
     findings.rollBack(portfolios.touched, to: point.touchCount)
     commands.rollBack(to: point.commandCount)
     transaction.outcome.fills.truncate(to: point.fillCount)

@@ -9,7 +9,7 @@ extension Portfolios {
   /// Records what a trade gained against the firm mark. `buyer` got the signed lots from `seller` for `perLot` each,
   /// while their price was not usable. The record stays until its step ends, also across an upgrade.
   public mutating func countInOpenStep(_ trade: Lots, at perLot: Amount, buyer: AccountIndex, seller: AccountIndex) {
-    let gain = trade.lots &* (firmMark(of: trade.of) &- perLot)
+    let gain = trade.lots &* (firmMark(of: trade.of).perLot &- perLot)
     let expiry = marks[trade.of].id.series
     guard gain != 0, !Mutant.has(.stepForgetsTrades) else { return }
     tables.steps.add(StepGain(step: expiry, amount: gain), to: self[buyer].key)

@@ -72,7 +72,8 @@ extension Portfolios {
     while true {
       if var margin = cache.margin(of: entry, after: change, precision, shapes: shapes, lines: lines, &marks) {
         guard let fill = hypothesis, fill.fills else { return margin }
-        margin.value -= Int128(fill.lots) * Int128(fill.price / Limits.pricePerLot)
+        let price = marks.lots[fill.instrument].funding.book(fill.price / Limits.pricePerLot)
+        margin.value -= Int128(fill.lots) * Int128(price.perLot)
         margin.value -= Int128(fill.lots.magnitude) * Int128(marks.rates[underlying].takerFee)
         return margin
       }

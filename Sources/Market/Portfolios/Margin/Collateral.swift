@@ -54,8 +54,15 @@ extension Portfolios {
   {
     guard isCollateralised(account) else { return }
     guard !order.instrument.isCombo else { throw Rejection(.noCombos) }
+    try requireMayHold(order.instrument, account)
     let newItems = (holding(account, instrument) == nil ? 1 : 0) + (order.timeInForce.isImmediate ? 0 : 1)
     guard items(account) + newItems <= Limits.maxCollateralisedItems else { throw Rejection(.limitReached) }
+  }
+
+  /// Refuses a perpetual for a fully collateralised account. Funding has no bound, so no cash could cover it (PERP-8).
+  public func requireMayHold(_ id: InstrumentID, _ account: AccountIndex) throws(Rejection) {
+    guard id.isPerpetual, isCollateralised(account), !Mutant.has(.fullCollateralHoldsPerpetual) else { return }
+    throw Rejection(.noPerpetuals)
   }
 
   /// Checks the same limit after positions have come to the account without an order, as by a transfer (W3).

@@ -13,7 +13,9 @@ public struct ExpiryMarket: Sendable {
   public let forward: Price
   /// What `forward` comes from in the settlement window. It is nil outside the window.
   public let forecast: SettlementForecast?
-  /// The time to expiry in nanoseconds, or 0 after expiry.
+  /// The funding total of a perpetual. It moves no price and no scenario (PERP-3).
+  let funding: FundingTotal
+  /// The time to expiry in nanoseconds, or 0 after expiry and for a perpetual.
   public let remaining: Int64
   /// The time that volatility acts over. It is `remaining`, or less in the settlement window.
   public let horizon: Int64
@@ -51,12 +53,13 @@ public struct ExpiryMarket: Sendable {
   /// `MarkSource` describes the arguments.
   init(
     _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, curve: VolatilityCurve,
-    origin: SurfaceOrigin, forecast: SettlementForecast?, movingShare: Int64?, gapBase: Price?
+    origin: SurfaceOrigin, forecast: SettlementForecast?, movingShare: Int64?, gapBase: Price?, funding: FundingTotal
   ) {
     invariant(ScenarioSlot.isLayoutConsistent, "the scenarios are counted differently in two places")
     self.forecast = forecast
     self.curve = curve
     self.origin = origin
+    self.funding = funding
     standing = PriceStanding(time: feed.time, isInDoubt: feed.isInDoubt)
 
     // Prices. In the settlement window, moves and deltas are measured against the index.
@@ -66,8 +69,8 @@ public struct ExpiryMarket: Sendable {
     func moved(_ move: Int64) -> Price { Int64(Int128(spot) * Int128(1_000_000 + move) / 1_000_000) }
     deltaBase = Valuation.perLot(moved(range / 4)) - Valuation.perLot(moved(-range / 4))
 
-    // Time.
-    let timeLeft = max(0, expiry - feed.marketTime)
+    // Time. A perpetual is marked on the index, so its price stays as close to that as one that is about to expire (PERP-7).
+    let timeLeft = expiry == InstrumentID.perpetualExpiry ? 0 : max(0, expiry - feed.marketTime)
     remaining = timeLeft
     horizon = forecast?.horizon(remaining: timeLeft) ?? timeLeft
     root = YearRoot(nanoseconds: horizon)

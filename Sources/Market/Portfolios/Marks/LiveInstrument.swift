@@ -13,6 +13,8 @@ public struct LiveInstrument: Sendable {
   public let combo: LiveCombo?
   /// The mark of one lot, or nil while it has none.
   public var mark: Amount?
+  /// The funding total of a perpetual, as of that mark. It is zero for all else, also for a combo with such a leg.
+  public var funding: FundingTotal = .zero
   /// The change of a contract's value, as a share of the change of the underlying that causes it, in 1e-6.
   public var delta: Int64 = 0
   /// The change of a lot's value with one more point of volatility.
@@ -37,6 +39,9 @@ public struct LiveInstrument: Sendable {
   @inlinable public var weight: Int64 { combo?.weight ?? 1 }
   /// The mark of a whole contract.
   @inlinable public var price: Price? { mark.map { $0 * Limits.pricePerLot } }
+
+  /// The mark at which positions are valued (PERP-3).
+  @inlinable public var bookedMark: BookedPrice? { mark.map { funding.book($0) } }
 }
 
 /// What a combo is made of.

@@ -64,6 +64,8 @@ public struct LotRisk: Sendable {
   var weight: Int64 = 1
   /// The mark of one lot, or zero while it has none.
   var mark: Amount = 0
+  /// The funding total of a perpetual. It is zero for all else, also for a combo, which nobody holds.
+  var funding: FundingTotal = .zero
   /// The delta, in 1e-6.
   var delta: Int64 = 0
   /// What a contract does when its expiry moves apart from the others. The expiries are called the *term* structure. A
@@ -94,7 +96,10 @@ public struct LotRisk: Sendable {
   /// The *edge* is what a lot is worth above an order's price. A buyer gains it by the fill, and a seller loses it.
   public func edge(over price: Price) -> Amount { mark &- price / Limits.pricePerLot }
 
+  /// The mark at which positions are valued (PERP-3).
+  var bookedMark: BookedPrice { funding.book(mark) }
+
   /// What signed lots add to an account's equity. An option's premium has left the cash already, but nobody pays for a
   /// future, so the value `paid` at which it was entered is subtracted here.
-  func value(of lots: Quantity, paid: Amount) -> Amount { isOption ? lots &* mark : lots &* mark &- paid }
+  func value(of lots: Quantity, paid: Amount) -> Amount { isOption ? lots &* mark : bookedMark.value(of: lots) &- paid }
 }

@@ -96,6 +96,7 @@ public struct LotRisks: Sendable {
 
     var risk = LotRisk(id)
     risk.mark = valuation.mark
+    risk.funding = market.funding
     risk.delta = valuation.delta
     risk.term = valuation.term
     risk.swing = valuation.gap.swing

@@ -30,6 +30,8 @@ public struct MarkSource: Equatable, Sendable {
   public var movingShare: Int64?
   /// The index, of which a gap is a share (GAP-1). If it is nil, a gap is a share of the forward.
   public var gapBase: Price?
+  /// The funding total of a perpetual (PERP-3).
+  public var funding: FundingTotal = .zero
 
   public init(_ feed: FeedRecord, risk: RiskParameters, range: Int64, rules: ProtocolRules) {
     self.feed = feed
@@ -43,6 +45,6 @@ public struct MarkSource: Equatable, Sendable {
     let curve = VolatilityCurve(medians: feed.volatilities, smile: smile, slice: slice, rules: rules)
     return ExpiryMarket(
       feed, expiry: expiry, risk: risk, range: range, curve: curve, origin: origin, forecast: forecast,
-      movingShare: movingShare, gapBase: gapBase)
+      movingShare: movingShare, gapBase: gapBase, funding: funding)
   }
 }

@@ -51,7 +51,9 @@ public struct Marks: Sendable {
   public private(set) var numbers: [InstrumentID: InstrumentIndex] = [:]
   /// The numbers of the listed combos. They belong to no group.
   public private(set) var combos: [InstrumentIndex] = []
-  /// The groups of the listed contracts, in ascending order of underlying and expiry.
+  /// The numbers of the listed perpetuals, in ascending order of underlying.
+  public private(set) var perpetuals: [InstrumentIndex] = []
+  /// The groups of the listed contracts, in ascending order of underlying and expiry. A perpetual has the last one to itself.
   public private(set) var groups: [ExpiryGroup] = []
   /// The instruments by number. A dropped instrument stays here until its number is used again.
   public private(set) var instruments: [LiveInstrument] = []
@@ -140,6 +142,7 @@ public struct Marks: Sendable {
     } else {
       add(contract: number, toGroup: FeedKey(id.underlying, id.expiry))
     }
+    if id.isPerpetual { perpetuals = sorted(perpetuals + [number]) }
     return number
   }
 
@@ -157,6 +160,7 @@ public struct Marks: Sendable {
   public mutating func drop(_ id: InstrumentID) {
     guard let number = numbers.removeValue(forKey: id) else { return }
     freeNumbers.append(number)
+    if id.isPerpetual { perpetuals.removeAll { $0 == number } }
     if id.isCombo {
       combos.removeAll { $0 == number }
     } else if let group = groups.firstIndex(where: { $0.key == FeedKey(id.underlying, id.expiry) }) {
@@ -267,7 +271,7 @@ public struct Marks: Sendable {
       if isOption, prices.strike != id.strike { prices.move(to: id.strike, market: market) }
       let value = lots.mark(number, id, isOption ? prices : nil, market: market)
       instruments[number.offset] = LiveInstrument(
-        id: id, slot: slot, combo: nil, mark: value.mark, delta: value.delta, vega: value.vega,
+        id: id, slot: slot, combo: nil, mark: value.mark, funding: market.funding, delta: value.delta, vega: value.vega,
         forecast: market.forecast, isDegraded: isOption && market.isDegraded,
         origin: isOption ? market.origin : .observed, standing: market.standing)
     }

@@ -18,7 +18,7 @@ import Ledger
 public import Primitives
 
 /// For each instrument number, what one lot pays, or nil if the instrument does not settle.
-public typealias Payoffs = [Amount?]
+public typealias Payoffs = [BookedPrice?]
 
 extension Portfolios {
   /// How many accounts ahead a pass over all of them prefetches.
@@ -135,7 +135,7 @@ extension Portfolios {
   /// What a position receives at settlement, or pays if the result is negative. A future pays only the difference from
   /// the value at which it was entered.
   private func payment(for held: Holding, _ payoffs: Payoffs) -> Amount {
-    let payoff = held.quantity &* (payoffs[held.instrument.offset] ?? 0)
+    let payoff = payoffs[held.instrument.offset]?.value(of: held.quantity) ?? 0
     return marks.lots[held.instrument].isOption ? payoff : payoff &- held.entry
   }
 

@@ -3,6 +3,7 @@
 // If the funds cannot pay a debt, those who gained from the same move of prices do. So the house must know who gained
 // what in each move. An expiry's step runs from one usable price to the next, and the marks at its end are the firm
 // marks. Nothing changes hands in between, so an account's gain in a step is the change in value of its positions.
+// All marks here are booked prices, so a perpetual's funding belongs to the step in which it falls due (PERP-3).
 //
 // Nearly every step ends in the block in which its marks move, and stores nothing. The tables here hold what a longer
 // one needs: the firm marks that it began with, and the gains that were deferred into it.
@@ -13,11 +14,11 @@ import Wire
 
 /// The last usable mark of one lot of a contract.
 private struct FirmMark: TableRecord {
-  let perLot: Amount
+  let price: BookedPrice
 
-  init(_ perLot: Amount) { self.perLot = perLot }
-  func encode(to writer: inout WireWriter) { writer.write(perLot) }
-  init(from reader: inout WireReader) throws(WireError) { perLot = try reader.read() }
+  init(_ price: BookedPrice) { self.price = price }
+  func encode(to writer: inout WireWriter) { writer.write(price.perLot) }
+  init(from reader: inout WireReader) throws(WireError) { price = BookedPrice(stored: try reader.read()) }
 }
 
 /// What an account has gained, or lost if negative, apart from the value of its positions.
@@ -119,7 +120,9 @@ public struct StepGains: Sendable {
     instruments = marks.instruments
   }
 
-  fileprivate func earlierMark(of id: InstrumentID) -> Amount? { numbers[id].flatMap { instruments[$0.offset].mark } }
+  fileprivate func earlierMark(of id: InstrumentID) -> BookedPrice? {
+    numbers[id].flatMap { instruments[$0.offset].bookedMark }
+  }
 }
 
 extension InstrumentID {
@@ -129,15 +132,15 @@ extension InstrumentID {
 
 extension Portfolios {
   /// The last usable mark of a lot.
-  public func firmMark(of number: InstrumentIndex) -> Amount {
-    tables.steps.marks[marks[number].id]?.perLot ?? marks.lots[number].mark
+  public func firmMark(of number: InstrumentIndex) -> BookedPrice {
+    tables.steps.marks[marks[number].id]?.price ?? marks.lots[number].bookedMark
   }
 
   /// Counts what a position gained from its firm mark to its payoff. Call it before `endSteps`, for each position that
   /// the block has settled.
-  public func count(settled lots: Quantity, of key: PositionKey, at payoff: Amount, in gains: inout StepGains) {
-    guard let firm = tables.steps.marks[key.instrument]?.perLot ?? gains.earlierMark(of: key.instrument) else { return }
-    let gain = StepGain(step: key.instrument.series, amount: lots &* (payoff &- firm))
+  public func count(settled lots: Quantity, of key: PositionKey, at payoff: BookedPrice, in gains: inout StepGains) {
+    guard let firm = tables.steps.marks[key.instrument]?.price ?? gains.earlierMark(of: key.instrument) else { return }
+    let gain = StepGain(step: key.instrument.series, amount: lots &* payoff.gain(since: firm))
     gains.realised[key.account, default: []].append(gain)
   }
 
@@ -146,8 +149,9 @@ extension Portfolios {
   public func count(spread key: FeedKey, at price: Price, in gains: inout StepGains) {
     for number in marks.group(key)?.instruments ?? [] {
       let id = marks[number].id
-      guard let firm = tables.steps.marks[id]?.perLot ?? gains.earlierMark(of: id) else { continue }
-      gains.perLot[id] = marks[number].kind.payoff(strike: id.strike, price: price) &- firm
+      guard let firm = tables.steps.marks[id]?.price ?? gains.earlierMark(of: id) else { continue }
+      let payoff = marks[number].funding.book(marks[number].kind.payoff(strike: id.strike, price: price))
+      gains.perLot[id] = payoff.gain(since: firm)
     }
   }
 
@@ -157,10 +161,10 @@ extension Portfolios {
     gains.open = open
     for number in held {
       let id = marks[number].id
-      let mark = marks.lots[number].mark
-      guard let firm = tables.steps.marks[id]?.perLot ?? gains.earlierMark(of: id), firm != mark else { continue }
+      let mark = marks.lots[number].bookedMark
+      guard let firm = tables.steps.marks[id]?.price ?? gains.earlierMark(of: id), firm != mark else { continue }
       if !open.contains(id.series) {
-        gains.perLot[id] = mark &- firm
+        gains.perLot[id] = mark.gain(since: firm)
       } else if !tables.steps.hasMoved(id) {
         tables.steps.marks.put(FirmMark(firm), for: id)
       }

@@ -115,7 +115,9 @@ extension Portfolios {
     var sums = positionCache.sums[entry]
     sums.value &+= marks.lots[number].value(of: lots, paid: paid)
     sums.gapBound = sums.gapBound.saturatingAdding(abs(lots) &* marks.lots[number].swing)
-    if !tables.steps.isEmpty { sums.openGain &+= lots &* (marks.lots[number].mark &- firmMark(of: number)) }
+    if !tables.steps.isEmpty {
+      sums.openGain &+= lots &* marks.lots[number].bookedMark.gain(since: firmMark(of: number))
+    }
     positionCache.sums[entry] = sums
   }
 }

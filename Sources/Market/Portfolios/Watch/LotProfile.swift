@@ -23,20 +23,22 @@ struct LotProfile: Sendable {
   private var knots: SmileShapes.Gains = SmileShapes.Gains(repeating: 0)
 
   /// The profile of a lot that has settled. It is cash, and has no risk.
-  init(paying payoff: Amount) { addends[0] = payoff }
+  init(paying payoff: BookedPrice) { addends[0] = payoff.perLot }
 
   /// `firmMark` is the contract's last usable mark. What it has gained since is an open gain, which is no headroom.
-  init(of number: InstrumentIndex, firmMark: Amount, _ marks: borrowing Marks) {
+  init(of number: InstrumentIndex, firmMark: BookedPrice, _ marks: borrowing Marks) {
     let lot = marks.lots[number]
     let rates = marks.rates[lot.underlying]
-    let openGain = lot.mark &- firmMark
+    // Funding moves the booked mark, so it is drift like any other, and makes only those due whose headroom it may have used up.
+    let value = Mutant.has(.watchIgnoresFunding) ? lot.mark : lot.bookedMark.perLot
+    let openGain = lot.bookedMark.gain(since: firmMark)
     // Half of the delta charge and of the vega charge is maintenance margin. The vega's rate counts as 100 %.
     let exposure = lot.delta &* rates.index / 1_000_000
     let deltaCharge = exposure &* (rates.risk.delta + Self.slopeMaxPpm) / 2_000_000
     let vegaCharge = lot.term.vega / 2
     // This must move at least as much as the short-option charge of one short lot in `MarginRates.margin`.
     let shortCharge = rates.index &* rates.risk.shortOption / 1_000_000
-    addends = [lot.mark, openGain, lot.bought.sag, deltaCharge, shortCharge, vegaCharge, lot.bought.haircut]
+    addends = [value, openGain, lot.bought.sag, deltaCharge, shortCharge, vegaCharge, lot.bought.haircut]
 
     invariant(outcomes.count == Marks.scenarios + 2, "a profile does not have one outcome for each scenario")
     for slot in 0..<Marks.scenarios { outcomes[slot] = marks.lots.change(of: number, in: slot) }

@@ -45,7 +45,7 @@ struct PriceDrift: Sendable {
   mutating func follow(_ held: [(number: InstrumentIndex, profile: LotProfile)], _ marks: borrowing Marks) {
     round += 1
     while gauges.count < marks.rates.count { gauges.append(Gauge()) }
-    while anchors.count < marks.instruments.count { anchors.append((LotProfile(paying: 0), 0)) }
+    while anchors.count < marks.instruments.count { anchors.append((LotProfile(paying: FundingTotal.zero.book(0)), 0)) }
     measureOffsets(held, marks)
     moveAnchors(held, marks)
   }

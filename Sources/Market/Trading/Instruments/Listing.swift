@@ -26,6 +26,7 @@ extension Trading {
     guard id.kind != nil, listing.isAcceptable, Int(id.underlying) < market.terms.underlyings.count else {
       throw Rejection(.badTerms)
     }
+    if id.isPerpetual { try Self.requireMayList(perpetual: id, in: market) }
     // The genesis lists instruments before the first block has set the time.
     let now = max(market.now, market.genesis.time)
     guard id.expiry > market.marketTime(at: now) else { throw Rejection(.badTerms) }
@@ -41,14 +42,22 @@ extension Trading {
       tables.auctions.put(AuctionRecord(.opening, until: Self.openEnded), for: id)
     }
     tables.instruments.put(record, for: id)
+    if id.isPerpetual { market.funding.begin(id) }
     indexInstrument(id, in: &market)
     market.emit(.listed(id))
   }
 
+  /// A shard has no perpetuals, and one that a quorum has ended stays so until it decides otherwise (PERP-1, PERP-8, PERP-9).
+  private static func requireMayList(perpetual id: InstrumentID, in market: MarketState) throws(Rejection) {
+    guard market.era.listsPerpetuals else { throw Rejection(.badTerms) }
+    guard !market.isShard else { throw Rejection(.noPerpetuals) }
+    guard market.terms.allowsPerpetual(of: id.underlying) else { throw Rejection(.badTerms) }
+  }
+
   private func hasRoomForExpiry(of id: InstrumentID, in market: MarketState) -> Bool {
     let key = FeedKey(id.underlying, id.expiry)
-    if market.marks.groups.contains(where: { $0.key == key }) { return true }
-    let expiries = market.marks.groups.count { $0.key.underlying == id.underlying }
+    if id.isPerpetual || market.marks.groups.contains(where: { $0.key == key }) { return true }
+    let expiries = market.marks.groups.count { $0.key.underlying == id.underlying && !$0.key.isPerpetual }
     return expiries < Limits.maxExpiriesPerUnderlying
   }
 
@@ -62,6 +71,7 @@ extension Trading {
   public mutating func delist(_ number: InstrumentIndex, in market: inout MarketState) {
     let id = market.marks[number].id
     tables.instruments.remove(slot: market.marks[number].slot)
+    if id.isPerpetual { market.funding.remove(id) }
     market.marks.drop(id)
     orderBooks.reset(number)
   }

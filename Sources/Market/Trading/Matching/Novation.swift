@@ -65,12 +65,13 @@ extension Trading {
 
     let takerLots = deal.takerSide.sign * deal.lots
     EarlierRules.countInOpenStep(deal, trading: self, in: &market)
-    // An option is paid for at once. Entering a future costs nothing.
+    // An option is paid for at once. Entering a future costs nothing, and a perpetual enters at its booked price (PERP-3).
     let cash = kind.isOption ? deal.takerSide.sign * premium : 0
     let taker: Portfolios.Party = (deal.taker, fees.taker, isResting: deal.isAuction)
     let maker: Portfolios.Party = (deal.maker, fees.maker, isResting: deal.makerOrder != 0)
+    let entry = market.marks[number].funding.book(deal.price / Limits.pricePerLot).value(of: deal.lots)
     let interestChange = Self.movePosition(
-      takerLots, of: number, premium: premium, cash: cash, taker, maker, in: &market)
+      takerLots, of: number, premium: entry, cash: cash, taker, maker, in: &market)
     noteClosedPositions(after: takerLots, of: number, to: deal.taker, from: deal.maker, in: market)
     return recordTrade(deal, fees, interestChange: interestChange, in: &market)
   }
@@ -111,8 +112,7 @@ extension Trading {
     guard market.portfolios.hasRoom(giver), market.portfolios.hasRoom(taker), market.portfolios.hasRoom(.variation)
     else { return false }
     let sign = held.quantity.signum()
-    let mark = market.marks[number].mark ?? 0
-    var entry = sign * mark * lots
+    var entry = market.marks[number].bookedMark?.value(of: sign * lots) ?? 0
     if keepsEntry { entry = Int64(Int128(held.entry) * Int128(lots) / Int128(held.quantity.magnitude)) }
     exchange(number, signedLots: sign * lots, entry: entry, from: giver, to: taker, in: &market)
     return true
@@ -128,7 +128,8 @@ extension Trading {
     let mark = instrument.mark ?? 0
     EarlierRules.countInOpenStep((lots, number), from: giver, to: taker, trading: self, in: &market)
     // An option costs its whole value, and a future only what it has gained since its entry.
-    let payment = instrument.kind.isOption ? mark * lots : mark * lots - entry
+    let value = instrument.bookedMark?.value(of: lots) ?? 0
+    let payment = instrument.kind.isOption ? value : value - entry
     let interestChange = Self.movePosition(
       -lots, of: number, premium: lots.signum() * entry, cash: -payment, (giver, 0, isResting: false),
       (taker, 0, isResting: false), in: &market)

@@ -131,6 +131,7 @@ extension Trading {
   ) throws(Rejection) {
     // Today's rules have no such step: a margin call bars nobody here, because the solvency check judges the result.
     try EarlierRules.refuseMarginCall(of: account, in: market)
+    for leg in package.legs { try market.portfolios.requireMayHold(market.marks[leg.number].id, account) }
     let grossLots = market.portfolios[account].grossLots + lots * package.weight
     guard grossLots <= Limits.maxAccountLots, market.portfolios.hasRoom(account), market.houseHasRoom() else {
       throw Rejection(.tooLarge)

@@ -102,6 +102,7 @@ extension Trading {
     in market: inout MarketState
   ) throws(Rejection) -> (taker: Amount, maker: Amount) {
     let (number, mark) = try requireTradableOffBook(position.instrument, in: market)
+    try market.portfolios.requireMayHold(position.instrument, receiver)
     let lot = record(of: number, in: market).lot
     let held = market.portfolios.held(sender, number)
     let lots = abs(position.quantity)

@@ -100,6 +100,7 @@ extension Trading {
     guard !instrument.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
     guard !order.instrument.isCombo, order.timeInForce != .auctionOnly, (1...Limits.maxPrice).contains(trigger.level)
     else { throw Rejection(.badTrigger) }
+    try market.portfolios.requireMayHold(order.instrument, account)
     guard order.suitsExit || !Self.sendsImmediateOrders(trigger, in: market) else { throw Rejection(.badTrigger) }
     guard order.price > 0, order.price <= Limits.maxPrice, order.price.isMultiple(of: instrument.tick) else {
       throw Rejection(.badPrice)

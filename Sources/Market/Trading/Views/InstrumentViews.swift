@@ -18,11 +18,14 @@ extension Trading {
     return sum
   }
 
-  /// The expiries of listed instruments that lie after a market time, ascending by underlying and then by time.
+  /// The expiries of listed instruments that lie after a market time, ascending by underlying and then by time. These
+  /// need prices, so perpetuals are left out.
   public func openExpiries(at marketTime: Timestamp) -> [(underlying: UnderlyingID, expiry: Timestamp)] {
     var expiries: Set<ListedExpiry> = []
     tables.instruments.forEach { id, _, _ in
-      if id.expiry > marketTime { expiries.insert(ListedExpiry(underlying: id.underlying, expiry: id.expiry)) }
+      if id.expiry > marketTime, !id.isPerpetual {
+        expiries.insert(ListedExpiry(underlying: id.underlying, expiry: id.expiry))
+      }
     }
     return expiries.map { (underlying: $0.underlying, expiry: $0.expiry) }.sorted(by: <)
   }

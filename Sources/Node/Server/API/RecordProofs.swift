@@ -54,6 +54,10 @@ struct RecordProofs: Sendable {
     proofs.addNames(replica)
     for position in view.positions {
       proofs.add(replica.clearing.market.portfolios.tables.positions, PositionKey(id, position.instrument), replica)
+      // A perpetual's break-even price also follows from its funding total.
+      if position.instrument.isPerpetual {
+        proofs.add(replica.clearing.market.funding.table, position.instrument, replica)
+      }
     }
     for order in view.orders { proofs.add(replica.clearing.trading.tables.orders, OrderKey(order.id), replica) }
     for trigger in view.triggers { proofs.add(replica.clearing.trading.tables.triggers, OrderKey(trigger.id), replica) }

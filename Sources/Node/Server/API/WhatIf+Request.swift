@@ -86,6 +86,9 @@ extension APIError {
       self = .malformed(
         "the price of \(name(id)) must be a multiple of 0.001, at most 1,000,000, and positive except for a combo",
         hint: WhatIf.hint)
+    case .perpetualNeedsMargin(let id):
+      self = .malformed(
+        "a fully collateralised account cannot hold the perpetual \(name(id))", hint: RejectionCode.noPerpetuals.hint)
     case .badCash:
       self = .malformed(
         "cash exceeds \(money(Limits.maxTransfer)) USD or the account's balance limit", hint: WhatIf.hint)

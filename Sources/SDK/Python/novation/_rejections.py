@@ -12,7 +12,7 @@ _RUNS: dict[int, str] = {
     60: "notAccepted alreadyOpen",
     70: "badEvidence lateEvidence punishedBefore jailed bondLocked",
     80: "unknownStandby standbyRests standbyDecided badReport",
-    90: "notFlat noCombos",
+    90: "notFlat noCombos noPerpetuals",
     100: "degradedSurface",
     110: "unknownSource outOfTurn dailyLimit notDue",
     120: "bookFull tooSmall sameAccount notHeld",
