@@ -17,7 +17,7 @@ extension Model {
     for part in [
       totalsDifference, sealingDifference, moneyDifference, orderDifference, waitingDifference, marketDifference,
       defaultDifference, ownerDifference, custodyDifference, outageDifference, bystanderDifference,
-      carryDifference,
+      carryDifference, fundingDifference,
     ] {
       if let difference = part(engine) { return difference }
     }

@@ -115,6 +115,7 @@ extension Model {
     guard tradesFreely(id) else { throw Rejection(.instrumentNotOpen) }
     guard let value = state.values[id], let age = priceAge(id) else { throw Rejection(.noMark) }
     guard age <= 3 * Self.second, mayChangeHands(id) else { throw Rejection(.stalePrice) }
+    try requireMayHold(id, receiver)
     let position = state.position(giver, id)
     let (held, lots) = (position.quantity, abs(moved.quantity))
     guard held.signum() == moved.quantity.signum(), lots <= abs(held), lots % instrument.lot == 0 || lots == abs(held)
@@ -123,7 +124,7 @@ extension Model {
       hasRoom(SystemAccount.fees.id),
       hasRoom(giver), hasRoom(receiver)
     else { throw Rejection(.tooLarge) }
-    let worth = value.mark * moved.quantity
+    let worth = (value.mark - funded(id)) * moved.quantity
     // P1: of one owner's positions the part that moves takes its share of the entry value along, cut towards zero.
     let entry = isOwn ? Int64(Int128(position.entry) * Int128(lots) / Int128(abs(held))) : worth
     movePosition(id, moved.quantity, entry: entry, from: giver, to: receiver)
@@ -137,7 +138,7 @@ extension Model {
   ) {
     guard let terms = Terms(id), let mark = state.values[id]?.mark else { return }
     countInStep(id, lots, at: mark, buyer: receiver, seller: giver)
-    state.move(terms.kind == .future ? mark * lots - entry : mark * lots, from: receiver, to: giver)
+    state.move(terms.kind == .future ? (mark - funded(id)) * lots - entry : mark * lots, from: receiver, to: giver)
     trade(giver, id, terms, -lots, -entry)
     trade(receiver, id, terms, lots, entry)
     noteMove(of: lots, id, to: receiver)

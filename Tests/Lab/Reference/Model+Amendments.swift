@@ -93,13 +93,15 @@ extension Model {
     state.emit(.marketChange(MarketChangeEvent(id, result, from: state.timestamp, change: change)))
   }
 
-  /// GOV-2: everything waits but a lower base fee, a new source, a longer notice, a lower gap allowance and a value that stays.
+  /// GOV-2: everything waits but a lower base fee, a new source, a longer notice, a lower gap allowance or limit of the
+  /// premium, and a value that stays.
   private func start(of settings: [MarketSetting]) -> Timestamp {
     var after = inForce
     for setting in settings { _ = after.take(setting) }
     var harmless = inForce
     harmless.fees.taker = min(inForce.fees.taker, after.fees.taker)
     harmless.fees.maker = min(inForce.fees.maker, after.fees.maker)
+    _ = harmless.take(MarketSetting(.premiumLimit, .number(min(inForce.premiumLimitPpm, after.premiumLimitPpm))))
     harmless.custody?.sources = after.custody?.sources ?? []
     harmless.notice = genesis.network == "test" ? after.notice : max(inForce.notice, after.notice)
     for place in inForce.underlyings.indices {
@@ -129,6 +131,7 @@ extension Model {
 
   /// SAFE-1
   private func isPermitted(_ setting: MarketSetting) -> Bool {
+    if [.funding, .perpetuals].contains(setting.parameter?.section) { return protocolRules.hasPerpetuals }
     guard case .number(let value) = setting.value else { return true }
     switch setting.parameter?.name {
     case "governance.noticeSeconds": return value <= 7 * 86_400

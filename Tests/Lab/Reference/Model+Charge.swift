@@ -38,13 +38,13 @@ extension Model {
 
   func isStepOpen(_ id: InstrumentID) -> Bool { countsGaps && (!isUsable(id) || state.firmMarks[id] != nil) }
 
-  func firmMark(_ id: InstrumentID) -> Int128 { state.firmMarks[id] ?? mark(id) }
+  func firmMark(_ id: InstrumentID) -> Int128 { state.firmMarks[id] ?? bookedMark(id) }
 
   package func openGain(_ id: AccountID) -> Int128 {
     guard countsGaps else { return 0 }
     let traded = state.tradingGains[id]?.values.reduce(0, +) ?? 0
     return state.firmMarks.reduce(traded + max(0, deferred(id))) {
-      $0 + Int128(state.position(id, $1.key).quantity) * (mark($1.key) - $1.value)
+      $0 + Int128(state.position(id, $1.key).quantity) * (bookedMark($1.key) - $1.value)
     }
   }
 
@@ -82,8 +82,8 @@ extension Model {
     var gains = state.accounts.mapValues { _ in inForce.underlyings.map { _ in Int128(0) } }
     for (account, positions) in before.positions {
       for (id, position) in positions {
-        let firm = before.firmMarks[id] ?? Int128(before.values[id]?.mark ?? 0)
-        let now = settled[id.series].map { Int128(payoff(id, $0)) } ?? mark(id)
+        let firm = before.firmMarks[id] ?? Int128((before.values[id]?.mark ?? 0) - (before.fundings[id]?.perLot ?? 0))
+        let now = settled[id.series].map { Int128(payoff(id, $0) - funded(id)) } ?? bookedMark(id)
         if now != firm { state.firmMarks[id] = firm }
         if ended.contains(id.series) { gains[account]?[Int(id.underlying)] += Int128(position.quantity) * (now - firm) }
       }

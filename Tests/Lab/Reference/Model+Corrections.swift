@@ -43,6 +43,7 @@ extension Model {
   mutating func correctDeposits() {
     for (id, motion) in state.motions.sorted(by: { $0.key < $1.key }) where isDecided(motion) {
       guard case .market(.correction(let correction)) = motion.subject else { continue }
+      measureChangedBooks()
       state.motions[id] = nil
       let isValid = refusal(ofCorrection: correction) == nil
       let result: MarketChangeEvent.State = isValid ? .inForce : .refused

@@ -69,7 +69,7 @@ extension Model {
   /// At the marks, in either margin mode.
   func equity(_ held: Portfolio) -> Int128 {
     held.positions.reduce(held.cash) {
-      $0 + Int128($1.value.quantity) * mark($1.key) - Int128($1.key.kind == .future ? $1.value.entry : 0)
+      $0 + Int128($1.value.quantity) * bookedMark($1.key) - Int128($1.key.kind == .future ? $1.value.entry : 0)
     }
   }
 
@@ -123,7 +123,9 @@ extension Model {
       id: id, usable: usable, openGain: gain,
       isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0, lockedGain: realised)
     func excess(_ held: [InstrumentID: Position], _ price: Price) -> Int128 {
-      held.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
+      held.reduce(0) {
+        $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price) - funded($1.key)) - firmMark($1.key))
+      }
     }
     for underlying in Set(usable.map(\.underlying)) {
       let others = positions.filter {

@@ -29,17 +29,19 @@ extension Model {
   mutating func expireInstruments() {
     for series in expired() {
       let states: [InstrumentState] = [.open, .cancelOnly, .halted, .pending, .auction, .postOnly, .reduceOnly]
-      for id in instruments(of: series, in: states) {
-        state.instruments[id]?.state = .settling
-        state.auctions[id] = nil
-        state.cooldowns[id] = nil
-        state.emit(.stateChanged(id, .settling))
-        for order in state.orders.values.filter({ $0.instrument == id }).sorted(by: { $0.id < $1.id }) {
-          remove(order, .expiry)
-        }
-        dropTriggers(.expiry) { $0.order.instrument == id }
-      }
+      for id in instruments(of: series, in: states) { expire(id) }
     }
+  }
+
+  mutating func expire(_ id: InstrumentID) {
+    state.instruments[id]?.state = .settling
+    state.auctions[id] = nil
+    state.cooldowns[id] = nil
+    state.emit(.stateChanged(id, .settling))
+    for order in state.orders.values.filter({ $0.instrument == id }).sorted(by: { $0.id < $1.id }) {
+      remove(order, .expiry)
+    }
+    dropTriggers(.expiry) { $0.order.instrument == id }
   }
 
   mutating func settleExpiries() {
@@ -129,13 +131,13 @@ extension Model {
     return Set(payoffs).count == 1
   }
 
-  private mutating func settle(_ series: Series, _ ids: [InstrumentID], price: Price, observations: Int) {
+  mutating func settle(_ series: Series, _ ids: [InstrumentID], price: Price, observations: Int) {
     let before = state
     var positions: UInt32 = 0
     for (account, _) in before.accounts.sorted(by: { $0.value.number < $1.value.number }) {
       for id in ids {
         guard let terms = Terms(id), let position = before.positions[account]?[id] else { continue }
-        let value = position.quantity * payoff(id, price)
+        let value = position.quantity * (payoff(id, price) - funded(id))
         let amount = terms.kind == .future ? value - position.entry : value
         state.move(amount, from: SystemAccount.variation.id, to: account)
         set(Position(), account, id)

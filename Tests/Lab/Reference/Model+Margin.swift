@@ -155,7 +155,8 @@ extension Model {
     for (id, position) in netted.positions where Terms(id)?.underlying == underlying {
       let value = value(of: id) ?? Valuation()
       let lots = Int128(position.quantity)
-      result.equity += lots * Int128(value.mark) - (Terms(id)?.kind == .future ? Int128(position.entry) : 0)
+      result.equity +=
+        lots * Int128(value.mark - funded(id)) - (Terms(id)?.kind == .future ? Int128(position.entry) : 0)
       marked += lots * Int128(value.mark)
       delta += lots * Int128(value.delta)
       for slot in 0..<40 { scenarios[slot] += lots * Int128(value.changes[slot]) }
@@ -396,7 +397,7 @@ extension Model {
     after.cash -= Int128(lots) * feePerLot(terms.underlying) + moved
     var position = after.positions[order.instrument] ?? Position()
     position.quantity += signed
-    position.entry += Int64(Int128(order.price / 1_000) * Int128(signed) - moved)
+    position.entry += Int64(Int128(order.price / 1_000 - funded(order.instrument)) * Int128(signed) - moved)
     after.positions[order.instrument] = position
     return after
   }

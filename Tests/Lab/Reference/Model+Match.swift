@@ -179,8 +179,9 @@ extension Model {
     countInStep(id, lots, at: deal.price / 1_000, buyer: buyer, seller: seller)
     if terms.kind != .future { state.move(premium, from: buyer, to: seller) }
     let sign: Int64 = deal.side == .buy ? 1 : -1
-    self.trade(deal.taker, id, terms, sign * lots, sign * premium)
-    self.trade(deal.maker, id, terms, -sign * lots, -sign * premium)
+    let booked = premium - lots * funded(id)
+    self.trade(deal.taker, id, terms, sign * lots, sign * booked)
+    self.trade(deal.maker, id, terms, -sign * lots, -sign * booked)
     noteMove(of: sign * lots, id, to: deal.taker)
     noteMove(of: -sign * lots, id, to: deal.maker)
     state.move(trade.takerFee, from: deal.taker, to: SystemAccount.fees.id)

@@ -153,16 +153,22 @@ extension Model {
       terms.expiry > marketTime(max(state.timestamp, genesis.time)), listing.tick > 0, listing.tick % 1_000 == 0,
       listing.tick <= 1_000_000_000_000, (1...100_000_000).contains(listing.lot)
     else { throw Rejection(.badTerms) }
+    let isPerpetual = terms.series.isPerpetual
+    guard !isPerpetual || protocolRules.hasPerpetuals && inForce.allowsPerpetual(of: terms.underlying) else {
+      throw Rejection(.badTerms)
+    }
     guard state.instruments[listing.instrument] == nil else { throw Rejection(.alreadyListed) }
     let expiries = Set(state.instruments.keys.compactMap { Terms($0)?.series })
     guard state.instruments.count < 20_000,
-      expiries.contains(terms.series) || expiries.count(where: { $0.underlying == terms.underlying }) < 64
+      isPerpetual || expiries.contains(terms.series)
+        || expiries.count(where: { $0.underlying == terms.underlying && !$0.isPerpetual }) < 64
     else { throw Rejection(.limitReached) }
     state.instruments[listing.instrument] = Instrument(tick: listing.tick, lot: listing.lot)
     if inForce.trading.openingAuction > 0 {
       state.instruments[listing.instrument]?.state = .pending
       state.auctions[listing.instrument] = Auction(reason: .opening, until: .max)
     }
+    if isPerpetual { state.fundings[listing.instrument] = Funding() }
     state.emit(.listed(listing.instrument))
     revalue()
   }

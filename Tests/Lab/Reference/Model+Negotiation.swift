@@ -72,6 +72,7 @@ extension Model {
       use.quantity <= Self.maxQuantity / weight
     else { throw Rejection(.badQuantity) }
     for party in [taker, quote.maker] {
+      for leg in quote.legs { try requireMayHold(leg.instrument, party) }
       guard gross(portfolio(party)) + use.quantity * weight <= 1_000_000_000, hasRoom(party), houseHasRoom else {
         throw Rejection(.tooLarge)
       }

@@ -192,6 +192,7 @@ extension Model {
     let mine = portfolio(account)
     guard mine.orders.count < 20_000 else { throw Rejection(.limitReached) }
     if mine.isCollateralised, combo != nil { throw Rejection(.noCombos) }
+    try requireMayHold(id, account)
     let used = Set(mine.positions.keys).union(mine.orders.map(\.instrument))
     let rests = order.timeInForce != .ioc && order.timeInForce != .fok
     guard !mine.isCollateralised || used.union([id]).count + mine.orders.count + (rests ? 1 : 0) <= 64 else {

@@ -31,7 +31,7 @@ extension Model {
     let listed = Set(state.instruments.keys.compactMap { Terms($0)?.series })
     for quote in observation.surfaces {
       let series = Series(underlying: quote.underlying, expiry: quote.expiry)
-      guard quote.expiry > marketTime(state.timestamp), listed.contains(series) else { continue }
+      guard quote.expiry > marketTime(state.timestamp), listed.contains(series), !series.isPerpetual else { continue }
       news.append((series, Spoken(round: observation.round, price: quote.forward, volatilities: quote.volatilities)))
     }
     var isNews = false

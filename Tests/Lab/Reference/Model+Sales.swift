@@ -261,6 +261,7 @@ extension Model {
     let (old, parties) = (cover(sale.firm), [party(sale.firm.id, .forced), party(taker, .covered)])
     guard !transferable(sale.firm).isEmpty else { throw Rejection(.instrumentNotOpen) }
     for id in transferable(sale.firm) {
+      try requireMayHold(id, taker)
       let cap = Int64(clamping: Int128(size(id, sale)) * most / Self.million) / lot(id) * lot(id)
       let lots = min(lots(share, of: id, sale), cap)
       guard gross(portfolio(taker)) + lots <= 1_000_000_000, give(lots, of: id, sale, to: taker) else {

@@ -142,6 +142,7 @@ extension Model {
     var outcomes: [TransactionOutcome] = []
     for rank in 0...2 {
       for (pending, transaction) in zip(batch, opened) where Self.rank(transaction) == rank {
+        measureChangedBooks()
         let seal: SealOutcome = SealOutcome(
           state: .opened, closedHeight: lock.height, openedHeight: block.height, fee: pending.fee)
         resolve(pending, as: seal, rejection: transaction == nil ? .badSeal : nil)

@@ -31,7 +31,7 @@ extension Model {
   /// At the mark, and without a fee. False if a balance has no room.
   mutating func handOver(_ id: InstrumentID, _ lots: Quantity, from giver: AccountID, to taker: AccountID) -> Bool {
     guard hasRoom(giver), hasRoom(taker), hasRoom(SystemAccount.variation.id) else { return false }
-    movePosition(id, lots, entry: (state.values[id]?.mark ?? 0) * lots, from: giver, to: taker)
+    movePosition(id, lots, entry: Int64(bookedMark(id)) * lots, from: giver, to: taker)
     return true
   }
 

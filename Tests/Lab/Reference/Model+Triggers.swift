@@ -54,6 +54,7 @@ extension Model {
     guard state.combos[order.instrument] == nil, order.timeInForce != .auctionOnly,
       (1...Self.maxPrice).contains(trigger.level)
     else { throw Rejection(.badTrigger) }
+    try requireMayHold(order.instrument, account)
     let isImmediate = trigger.isMarket || state.hasExitRules && order.reduceOnly
     if isImmediate, order.timeInForce == .fok || order.postOnly || order.display != 0 {
       throw Rejection(.badTrigger)

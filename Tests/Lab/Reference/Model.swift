@@ -22,6 +22,9 @@ public struct Model: Sendable {
   var newDebts: [AccountID: Int128] = [:]
   /// No share leaves the default fund in this block (LIQ-13).
   var isFundHeld = false
+  /// PERP-6: how many of the block's events have been looked through, and the books that have changed since their measurement.
+  var measuredEvents: Int = 0
+  var changedBooks: Set<InstrumentID> = []
   /// STOP-16: whether this block has completed a round of prices.
   var hasNewRounds: Bool = false
   /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
@@ -89,7 +92,11 @@ public struct Model: Sendable {
   public mutating func apply(_ block: BlockInput) -> [TransactionOutcome] {
     state.events = []
     state.claimedBefore = Set(state.credits.keys.filter { state.claimedBefore.contains($0) || hasSigned($0) })
-    defer { postponeWithdrawals(past: block.timestamp) }
+    measuredEvents = 0
+    defer {
+      measureChangedBooks()
+      postponeWithdrawals(past: block.timestamp)
+    }
     let lost = outage(before: block)
     guard let lock = state.seals.lock else { return advance(block, after: lost) }
     guard block.sealing.verdict == .waiting else { return unlock(lock, in: block) + advance(block, after: lost) }
@@ -133,10 +140,12 @@ public struct Model: Sendable {
     }
     holdExpiries(since: before)
     expireInstruments()
+    endPerpetuals()
     retireCombos()
     endAuctions()
     endExitsOfClosedPositions()
     (bids, newDebts) = ([:], [:])
+    measureChangedBooks()
     collectPayoutDebts(since: before)
     var outcomes: [TransactionOutcome] = []
     for rank in 0...2 {
@@ -149,11 +158,14 @@ public struct Model: Sendable {
         isFundHeld = state.backlog != nil || mayLossesReachMembers()
       }
       if rank == 1 {
+        measureChangedBooks()
         takeTurns()
         endExitsOfClosedPositions()
+        measureChangedBooks()
         fireTriggers(hasNewRounds: state.rounds != roundsBefore)
       }
     }
+    measureChangedBooks()
     sweepCombos()
     endExitsOfClosedPositions()
     endMotions(at: state.timestamp)
@@ -191,12 +203,18 @@ public struct Model: Sendable {
   private mutating func endPrices(
     of block: BlockInput, after elapsed: Timestamp, isActivation: Bool, hasNewMargins: Bool
   ) {
+    measureChangedBooks()
     let (rounds, settled, before) = (state.rounds, state.settledInstruments, state)
     settleExpiries()
+    settlePerpetuals()
     completeRounds()
+    let priced = payFunding(since: before)
     openPending()
+    for id in priced { measureBook(id) }
     settleExpiries()
+    settlePerpetuals()
     pruneInstruments()
+    prunePerpetuals()
     listByRules()
     // MARK-1, SURF-6: an upgrade moves marks like a round, inside a settlement window and wherever there is a smile.
     let isRemarked =
@@ -212,6 +230,7 @@ public struct Model: Sendable {
       reviewAccounts(in: block, after: elapsed, hasNewPrices: false)
     }
     hasNewRounds = state.rounds != rounds
+    measureChangedBooks()
     if hasNewRounds { followVolatilities() }
   }
 
@@ -220,6 +239,7 @@ public struct Model: Sendable {
   /// Nil for an envelope that joins the queue or is in it already (SEAL-5).
   private mutating func execute(_ input: TransactionInput, place: Int, key: PublicKey?) -> TransactionOutcome? {
     if state.seals.envelopes.contains(where: { $0.hash == input.hash }) { return nil }
+    measureChangedBooks()
     state.outcome = TransactionOutcome(hash: input.hash, input: UInt32(place))
     state.quotes = 0
     do throws(Rejection) {

@@ -190,6 +190,8 @@ package struct State: Sendable {
   /// CHARGE-1: the last usable mark of what has moved since, and what trades of version 6 have gained against it.
   var firmMarks: [InstrumentID: Int128] = [:]
   var tradingGains: [AccountID: [Series: Int128]] = [:]
+  /// PERP-4
+  var fundings: [InstrumentID: Funding] = [:]
   /// CHARGE-6: by the step that they wait for, the account, and the underlying in which they arose.
   var deferred: [Series: [AccountID: [Int: Int128]]] = [:]
   package var parameters: [Parameter: Int64] = [:]

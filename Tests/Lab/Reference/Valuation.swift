@@ -8,6 +8,9 @@ package struct Series: Hashable, Comparable {
   package var underlying: UnderlyingID
   package var expiry: Timestamp = 0
 
+  /// PERP-1
+  var isPerpetual: Bool { expiry == (1 << 21) * 3_600_000_000_000 }
+
   package static func < (a: Self, b: Self) -> Bool { (a.underlying, a.expiry) < (b.underlying, b.expiry) }
 }
 
@@ -46,7 +49,9 @@ package struct Terms {
     guard let kind = InstrumentKind(rawValue: UInt8(id.raw >> 54 & 3)) else { return nil }
     let hours = id.raw >> 32 & 0x3f_ffff
     let strike = Int64(id.raw & 0xffff_ffff) * 1_000
-    guard hours < 1 << 21, strike <= 1_000_000_000_000, (kind == .future) == (strike == 0) else { return nil }
+    guard hours < 1 << 21 || hours == 1 << 21 && kind == .future, strike <= 1_000_000_000_000,
+      (kind == .future) == (strike == 0)
+    else { return nil }
     underlying = UInt8(id.raw >> 56)
     self.kind = kind
     expiry = Int64(hours) * 3_600_000_000_000
@@ -104,7 +109,8 @@ struct Outlook {
     let (feed, range, expectation) = (source.feed, source.range, source.expectation)
     forward = expectation?.price ?? feed.price
     volatilities = feed.volatilities
-    let calendar = max(0, expiry - feed.marketTime)
+    // PERP-7
+    let calendar = Series(underlying: 0, expiry: expiry).isPerpetual ? 0 : max(0, expiry - feed.marketTime)
     let left = expectation?.time(calendar) ?? calendar
     root = Self.rootYears(left)
     rootTomorrow = Self.rootYears(max(0, left - 86_400_000_000_000))

@@ -32,6 +32,8 @@ public struct Differential {
     public var endedLeases = 0
     public var marginCalls = 0
     public var settled = 0
+    /// Changes of a funding total.
+    public var fundings: Int = 0
     /// Turns of liquidations by stage, and payments for accounts without equity by layer of the waterfall.
     public var turns: [LiquidationStage: Int] = [:]
     public var payments: [UInt8: Int] = [:]
@@ -72,6 +74,7 @@ public struct Differential {
       endedLeases += other.endedLeases
       marginCalls += other.marginCalls
       settled += other.settled
+      fundings += other.fundings
       turns.merge(other.turns) { $0 + $1 }
       payments.merge(other.payments) { $0 + $1 }
       endedLiquidations += other.endedLiquidations
@@ -97,6 +100,7 @@ public struct Differential {
   public init(
     seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
     hasRogueManager: Bool = false, losesSurfaces: Bool = false, mistypesDeposits: Bool = false,
+    listsPerpetuals: Bool = false,
     listingRules: [ListingRule] = []
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
@@ -107,6 +111,7 @@ public struct Differential {
     generator.isGoverned = isGoverned
     generator.hasRogueManager = hasRogueManager
     generator.mistypesDeposits = mistypesDeposits
+    generator.listsPerpetuals = listsPerpetuals
     detours = SeededRandom(seed: seed).stream(2)
     let version = Generator.firstVersion(seed: seed)
     model = Model(genesis: genesis, chain: chain, version: version)
@@ -256,6 +261,7 @@ public struct Differential {
       case .triggerRetrying: report.retryingStops += 1
       case .leaseEnded: report.endedLeases += 1
       case .marginCall: report.marginCalls += 1
+      case .funding: report.fundings += 1
       case .settled: report.settled += 1
       case .orderCancelled(_, _, _, _, let reason): report.cancels[reason, default: 0] += 1
       default: break

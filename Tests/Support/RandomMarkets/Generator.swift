@@ -69,6 +69,8 @@ public struct Generator: Sendable {
   var isGoverned: Bool = false
   /// Whether deposits are mistyped, and quorums correct them.
   var mistypesDeposits: Bool = false
+  /// Whether the authority lists perpetuals.
+  var listsPerpetuals: Bool = false
   /// Whether a trader holds the risk manager's key.
   var hasRogueManager: Bool = false
   /// The validators upgrade no further.
@@ -203,6 +205,7 @@ public struct Generator: Sendable {
     wishes += splitWithdrawal(on: model)
     wishes += governance(on: model)
     if mistypesDeposits { wishes += corrections(on: model) }
+    if listsPerpetuals { wishes += perpetuals(on: model) }
     return wishes
   }
 

@@ -75,11 +75,11 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
   /// The model has no swaps, links, shards or private books.
   private static let interchain = RejectionCode.badProof.rawValue...RejectionCode.badOpening.rawValue
 
-  /// Not by commands of this size, not by those that the model knows, or only in `SealingDifferentialTests`.
+  /// Not by commands of this size, not by those that the model knows, or only in the tests of sealing and of perpetuals.
   private static let unreachable: Set<RejectionCode> = [
     .protected, .bookFull, .unknownValidator, .validatorConflict, .tooFewValidators,
     .unknownChange, .changeClosed, .fixedValidators, .unknownStandby, .standbyRests, .standbyDecided, .badReport,
     .badEvidence, .lateEvidence, .punishedBefore, .jailed, .bondLocked, .badUpgrade, .degradedSurface, .notHeld,
-    .badSeal, .sealKeyChanged, .sealQueueFull, .sealingUnavailable,
+    .badSeal, .sealKeyChanged, .sealQueueFull, .sealingUnavailable, .noPerpetuals,
   ]
 }
