@@ -76,7 +76,6 @@ extension Replica {
     let keys: KeySchedule = system.finalKeys
     // TSS-10: the windows of the first key are the time that validators have to start.
     guard keys.active != nil else { return false }
-    return keys.isKeyInDoubt || certifier.highestCertified + 8 < finalHeight
-      || clearing.nextValidators != nil || clearing.changes.contains { $0.record.scheduledAt != nil }
+    return keys.isKeyInDoubt || certifier.highestCertified + 8 < finalHeight || clearing.isChangeUnderWay
   }
 }

@@ -25,12 +25,17 @@ extension Upgrade {
 extension Replica {
   /// UPGRADE-2, after each final block.
   mutating func declareVersion(at height: Height, _ now: Moment) {
-    guard committee.protocolRules.schedulesUpgradesByTime, role.isValidator, !ordering.isLaneSuspended, !isBehind,
-      declarations.takeTurn(
-        toDeclare: settings.newestVersion, recorded: clearing.declaredVersion(of: identity.key),
-        isAwaited: settings.newestVersion > clearing.protocolVersion && clearing.awaitsDeclarations, at: now.monotonic)
+    guard committee.protocolRules.schedulesUpgradesByTime, role.isValidator, !ordering.isLaneSuspended, !isBehind
     else { return }
-    let bytes = identity.transaction(.declareVersion(settings.newestVersion), random: height, at: now.wall)
+    // Each reading has a statement of its own, because the compiler would otherwise copy the house for every block.
+    let key = identity.key
+    let recorded = clearing.declaredVersion(of: key)
+    let inForce = clearing.protocolVersion
+    let own = settings.newestVersion
+    let isAwaited = own > inForce && clearing.awaitsDeclarations
+    guard declarations.takeTurn(toDeclare: own, recorded: recorded, isAwaited: isAwaited, at: now.monotonic)
+    else { return }
+    let bytes = identity.transaction(.declareVersion(own), random: height, at: now.wall)
     if laneAccepts(transactionBytes: bytes.count) {
       ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
     }

@@ -65,8 +65,8 @@ public struct Oracle: StateTables {
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
-        visitor.list(&feeds), visitor.list(&observations), visitor.list(&history), visitor.list(&graces),
-        visitor.list(&anchorHistories), visitor.list(&surfaces), visitor.list(&smiles), visitor.list(&ranges),
+        visitor.list(busy: &feeds), visitor.list(busy: &observations), visitor.list(&history), visitor.list(&graces),
+        visitor.list(&anchorHistories), visitor.list(&surfaces), visitor.list(busy: &smiles), visitor.list(&ranges),
         visitor.list(&outages), visitor.list(&keeper), visitor.list(&bases)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }

@@ -36,7 +36,8 @@ public struct SystemTables: StateTables {
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
-      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
+      visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(busy: &recentRoots),
+      visitor.list(&barrier),
       visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals), visitor.list(&silence),
       visitor.list(&pace), visitor.list(&nextKeys), visitor.list(&certifiedSuccessions)
     )
@@ -291,8 +292,8 @@ public struct SystemState: Sendable {
   }
 
   /// The schedule after the last block that cannot be rolled back any more.
-  public var finalKeys: KeySchedule { earlier.first?.keys ?? keys }
-  public var finalCommitteeKeys: CommitteeKeySchedules { earlier.first?.committeeKeys ?? committeeKeys }
+  public var finalKeys: KeySchedule { earlier.isEmpty ? keys : earlier[0].keys }
+  public var finalCommitteeKeys: CommitteeKeySchedules { earlier.isEmpty ? committeeKeys : earlier[0].committeeKeys }
 
   /// SEAL-1
   public var sealingKeys: CommitteeKeySchedule { committeeKeys[.sealing] }

@@ -20,6 +20,8 @@ extension ClearingHouse {
   public var changes: [(id: ChangeID, record: ChangeRecord)] { market.rulebook.governance.changes.all }
   /// V6: the committee with everything that is scheduled or approved; nil where nothing waits to be scheduled.
   public var nextValidators: [Validator]? { market.rulebook.governance.nextValidators }
+  /// Whether a change is scheduled, or an approved change of the validators waits for its turn.
+  public var isChangeUnderWay: Bool { nextValidators != nil || changes.contains { $0.record.scheduledAt != nil } }
   /// CHANGE-2: the committee after the one change whose turn it is; nil if none waits, or one is under way.
   public var validatorsAfterNextChange: [Validator]? { market.rulebook.governance.validatorsAfterNextChange }
   /// REKEY-7: whether that change is a vote for a fresh group key.

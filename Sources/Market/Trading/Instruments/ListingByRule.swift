@@ -30,9 +30,12 @@ extension Trading {
   /// Applies each rule in the first block of an hour of market time that has a fresh index. What exceeds the block's
   /// budget follows in the next blocks. Returns whether anything was listed, and so needs a mark (LIST-4).
   public mutating func listByRules(in market: inout MarketState) -> Bool {
-    guard tables.listingRules.count > 0 else { return false }
     let now = market.marketNow
     let hour = now / Duration64.hour
+    // Nearly every block ends here, before the rules are sorted.
+    var isAnyDue = false
+    tables.listingRules.forEach { _, _, record in isAnyDue = isAnyDue || record.hour < hour }
+    guard isAnyDue else { return false }
     var listingsLeft = Limits.maxListedByRule
     for key in tables.listingRules.sortedKeys() {
       guard let record = tables.listingRules[key], record.hour < hour, let index = market.feed(key) else { continue }

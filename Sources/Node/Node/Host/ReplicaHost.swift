@@ -657,13 +657,18 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       default: break
       }
     }
-    withReplica { follow($0.clearing, at: block.header.height) }
+    follow(&replica, at: block.header.height)
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
     finalityWaiters.release(through: block.header.height)
   }
 
-  /// One call for all who look at the house after a block, because each access through `replica` copies it.
+  /// The compiler lends the house out of a parameter, but copies it out of a property. So this call must stay one.
+  @inline(never) private func follow(_ replica: inout Replica, at height: Height) {
+    follow(replica.clearing, at: height)
+  }
+
+  /// One call for all who look at the house after a block.
   private func follow(_ clearing: borrowing ClearingHouse, at height: Height) {
     tellUpgrade(clearing.upgrade)
     removals.update(from: clearing, to: log)

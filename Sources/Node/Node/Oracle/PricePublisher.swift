@@ -23,6 +23,7 @@ public final class PricePublisher: @unchecked Sendable {
   private let host: ReplicaHost
   private let identity: SigningKey
   private let genesis: Genesis
+  private let chain: Digest
   private let synthetic: SyntheticMarket?
   private let metrics: NodeMetrics
   private let log: Logger
@@ -42,6 +43,7 @@ public final class PricePublisher: @unchecked Sendable {
     self.host = host
     self.identity = identity
     self.genesis = genesis
+    chain = genesis.chain
     self.metrics = metrics
     self.log = log
     synthetic = syntheticSeed.map { SyntheticMarket(seed: $0, start: genesis.market.clockStart) }
@@ -80,13 +82,19 @@ public final class PricePublisher: @unchecked Sendable {
 
   private func observation(round: Round, now: Timestamp) -> Observation? {
     if let given { return Observation(round: round, prices: given.prices, surfaces: given.surfaces) }
-    let marketTime = host.replica.clearing.marketTime(at: now)
+    return host.withReplica { observation(round: round, now: now, in: &$0) }
+  }
+
+  /// It runs just before each round's block, and so borrows the replica instead of copying it.
+  @inline(never) private func observation(round: Round, now: Timestamp, in replica: inout Replica) -> Observation? {
+    let marketTime = replica.clearing.marketTime(at: now)
     feeder.forget(expiredAt: marketTime)
     var observation = Observation(round: round, prices: [], surfaces: [])
     if let synthetic {
-      observation = synthetic.covering(host.replica.clearing.terms.underlyings).observation(
-        validator: Int(host.replica.index ?? 0), round: round, at: marketTime,
-        expiries: host.replica.clearing.openExpiries(at: marketTime))
+      let underlyings = replica.clearing.terms.underlyings
+      let expiries = replica.clearing.openExpiries(at: marketTime)
+      observation = synthetic.covering(underlyings).observation(
+        validator: Int(replica.index ?? 0), round: round, at: marketTime, expiries: expiries)
     }
     // Only what is fresh: an old price said again would pass for a new one.
     observation.put(feeder.fresh(now: now))
@@ -103,7 +111,7 @@ public final class PricePublisher: @unchecked Sendable {
 
   private func sign(_ observation: Observation, now: Timestamp) -> Transaction {
     var transaction = Transaction(
-      chain: genesis.chain, signer: identity.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
+      chain: chain, signer: identity.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
       expiry: now + 5 * Duration64.second, mode: .bestEffort, actions: [.observe(observation)])
     transaction.signature = identity.sign(transaction.signingBytes)
     return transaction

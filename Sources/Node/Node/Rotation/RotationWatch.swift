@@ -34,7 +34,7 @@ public struct RotationWatch: Sendable {
     var lastProblem: String?
     while (try? await Task.sleep(for: Self.interval)) != nil {
       do {
-        if !isUnderWay { isUnderWay = try await host.readSpeculative { isAsked(in: $0) } }
+        if !isUnderWay { isUnderWay = try await host.readSpeculative { isAsked(in: &$0) } }
         guard isUnderWay else { continue }
         switch try await advance() {
         case .restart: return true
@@ -79,10 +79,14 @@ public struct RotationWatch: Sendable {
   }
 
   /// Whether a decided change replaces this node's key, or one has done so.
-  private func isAsked(in replica: Replica) -> Bool {
-    let clearing = replica.clearing
-    return clearing.changes.contains { $0.record.approvedAt != nil && $0.record.change.rotation?.former == key }
-      || (replica.index == nil && clearing.changeOutcomes.contains { $0.change.rotation?.former == key })
+  private func isAsked(in replica: inout Replica) -> Bool {
+    let changes = replica.clearing.changes
+    if changes.contains(where: { $0.record.approvedAt != nil && $0.record.change.rotation?.former == key }) {
+      return true
+    }
+    guard replica.index == nil else { return false }
+    let outcomes = replica.clearing.changeOutcomes
+    return outcomes.contains { $0.change.rotation?.former == key }
   }
 
   private func look(at replica: Replica, for plan: RotationPlan) -> RotationSighting {
