@@ -3,8 +3,8 @@
 Nothing here is timed. An outlook names the height at which its account was read, and so the request that it served.
 """
 
+import select
 import socket
-import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, ClassVar
@@ -42,29 +42,35 @@ class OutlookTests(unittest.TestCase):
             return None
         return answer.raise_for_status().json()["underlyings"][0]["outlook"]
 
-    def ask_and_leave(self, accounts: list[str], client: str) -> None:
+    def ask_and_leave(self, accounts: list[str], client: str) -> list[str]:
+        """Returns the accounts that got no answer while the client stayed."""
         url = httpx.URL(self.net.urls[0])
         connections = [socket.create_connection((url.host, url.port)) for _ in accounts]
         for connection, account in zip(connections, accounts, strict=True):
             head = f"GET /v1/accounts/{account}/risk HTTP/1.1\r\nHost: node\r\nX-Forwarded-For: {client}\r\n\r\n"
             connection.sendall(head.encode())
-        # So that the node has begun.
-        time.sleep(0.3)
+        # The node answers this after it has begun with those.
+        self.net.operator.status()
+        answered, _, _ = select.select(connections, [], [], 0)
         for connection in connections:
             connection.close()
+        return [
+            account for account, connection in zip(accounts, connections, strict=True) if connection not in answered
+        ]
 
     def test_nothing_is_computed_for_a_client_that_asks_about_32_heavy_accounts_and_leaves(self) -> None:
         # One outlook must take much longer than the client stays.
         orders = 4000 if has_optimised_cores() else 400
         heavy = [self.account_with_orders("alice", OPTIONS, orders) for _ in range(32)]
         other = self.account_with_orders("bob", [FUTURE], OTHER_ORDERS)
-        self.ask_and_leave(heavy, "192.0.2.1")
+        left = self.ask_and_leave(heavy, "192.0.2.1")
+        self.assertGreaterEqual(len(left), len(heavy) - 1)
         until(lambda: self.outlook(other, "192.0.2.2"), "the other client's outlook")
 
         # A block follows, so an outlook that is started from here on has a greater height than any that was kept.
         before = self.net.operator.status().height
         until(lambda: self.net.operator.status().height > before, "a block")
-        for account in (heavy[0], heavy[1], heavy[-1]):
+        for account in (left[0], left[1], left[-1]):
             outlook = until(lambda: self.outlook(account, "192.0.2.3"), "an outlook")  # noqa: B023
             self.assertGreater(outlook["height"], before)
 
