@@ -1,6 +1,7 @@
 """The arithmetic and the guards of `make bench`. Nothing here starts a node."""
 
 import asyncio
+import itertools
 import json
 import subprocess
 import sys
@@ -290,6 +291,12 @@ class IdleGrowthTests(unittest.TestCase):
 class LinkTests(unittest.TestCase):
     def test_one_validator_is_apart_in_both_directions(self) -> None:
         self.assertEqual(distant_links.one_apart(5, 73), ((0, 5, 5, 73), (5, 0, 5, 73), (5, 5, 0, 73), (73, 73, 73, 0)))
+
+    def test_successive_leaders_are_equally_far_apart_in_any_order(self) -> None:
+        for leaders in map(list, itertools.permutations(range(4))):
+            delays = distant_links.in_leader_order(distant_links.DELAYS_MS, leaders)
+            ring = [leaders[(leaders.index(3) + turn) % 4] for turn in range(5)]
+            self.assertEqual([delays[node][peer] for node, peer in itertools.pairwise(ring)], [80, 45, 75, 35])
 
     def test_bytes_stay_in_order_when_a_link_recovers(self) -> None:
         async def carry() -> list[bytes]:

@@ -18,13 +18,13 @@ import systems
 import table
 from cancel_parts import PARTS, QUANTILES, SLOW, Part, Window, samples_of
 from compare import ROOT, provide
-from distant_links import DistantLinks
+from distant_links import DistantLinks, in_leader_order
 from envelopes import Envelopes, await_sealing_key
 from pacing import SAMPLES_MIN, percentiles
 from page_tables import CANCEL_TABLES, TABLES
 from population import CLOCK_START, Population
 from results_file import describe_machine
-from slow_leader import SlowLeader, views_passed_over
+from slow_leader import SlowLeader, leader_order, views_passed_over
 from systems import BenchError, say
 from timed_cancels import RATE, TimedCancels
 
@@ -114,7 +114,8 @@ class Rounds:
                 # A restart would interrupt the generation of the keys.
                 await await_sealing_key(house)
                 if part.delays:
-                    links = DistantLinks(house.executable, house.directory, part.delays)
+                    delays = in_leader_order(part.delays, await leader_order(house))
+                    links = DistantLinks(house.executable, house.directory, delays)
                     links.delay()
                     await proxies.enter_async_context(links.linked())
             say(f"  warming up for {WARM_UP_SECONDS} s")

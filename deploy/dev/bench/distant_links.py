@@ -25,6 +25,17 @@ def one_apart(near_ms: int, far_ms: int) -> Delays:
     )
 
 
+def in_leader_order(delays: Delays, leaders: list[int]) -> Delays:
+    """Gives the places to the validators in the order in which they lead. The last validator keeps its place.
+
+    Each network draws its own order, and across continents that alone moves a median by 7 %.
+    """
+    nodes = range(len(leaders))
+    last = leaders.index(nodes[-1])
+    places = [(leaders.index(node) - last - 1) % len(leaders) for node in nodes]
+    return tuple(tuple(delays[places[node]][places[peer]] for peer in nodes) for node in nodes)
+
+
 class DistantLinks:
     """The links have no delay until `delay` is called."""
 

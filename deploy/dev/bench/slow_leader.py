@@ -20,6 +20,18 @@ PATIENCE_SECONDS: int = 120
 HOLD_SECONDS: float = 4.37
 
 
+async def leader_order(house: Population) -> list[int]:
+    """The validators in the order in which they lead, as the latest blocks show it."""
+    node, count = house.nodes[0], len(house.nodes)
+    leaders: dict[int, int] = {}
+    for height in range((await node.read("/v1/status"))["height"], 0, -1):
+        block = await node.read(f"/v1/blocks/{height}")
+        leaders.setdefault(block["view"] % count, block["leader"])
+        if len(leaders) == count:
+            return [leaders[turn] for turn in range(count)]
+    raise BenchError("not every validator has led a block")
+
+
 async def views_passed_over(house: Population) -> float:
     """Since the nodes started, by the one that counts the most."""
     texts = [(await node.fetch("/metrics")).decode() for node in house.nodes]
