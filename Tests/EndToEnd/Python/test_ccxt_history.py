@@ -128,7 +128,8 @@ class CcxtExpiryTests(Watchers):
     def buy_before_the_next_expiry(self) -> list[Instrument] | None:
         """A future, the lowest call and the lowest put. None if they expire first, on a busy machine."""
         soon = self.client.status().market_time + timedelta(hours=5)
-        listed = [row for row in self.client.instruments(underlying="ETH") if row.expiry > soon and row.mark_price]
+        dated = self.client.instruments(underlying="ETH", kind=["future", "option"])
+        listed = [row for row in dated if row.expiry > soon and row.mark_price]
         listed.sort(key=lambda row: (row.expiry, row.strike or 0))
         contracts = [next((row for row in listed if row.kind == kind), None) for kind in ("future", "call", "put")]
         if len({row and row.expiry for row in contracts}) != 1 or not contracts[0]:

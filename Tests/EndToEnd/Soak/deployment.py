@@ -124,7 +124,7 @@ class Deployment:
         listed = [
             entry for entry in self.anchor.first.get("/v1/instruments")["instruments"] if entry["underlying"] == "BTC"
         ]
-        last = max(entry["expiry"] for entry in listed)
+        last = max(entry["expiry"] for entry in listed if entry["kind"] == "call")
         self.instruments = {entry["kind"]: entry["name"] for entry in listed if entry["expiry"] == last}
         self._open_link()
         self._open_book()

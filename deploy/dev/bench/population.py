@@ -177,7 +177,8 @@ class Population:
     async def priced(self) -> AsyncIterator[None]:
         """Meanwhile the prices move twice a second, within 0.05 % of `index`."""
         listed = (await self.nodes[0].read("/v1/instruments"))["instruments"]
-        self._feeds = sorted({(instrument["underlying"], instrument["expiry"]) for instrument in listed})
+        dated = [instrument for instrument in listed if not instrument["name"].endswith("-PERP")]
+        self._feeds = sorted({(instrument["underlying"], instrument["expiry"]) for instrument in dated})
         async with asyncio.TaskGroup() as tasks:
             prices = tasks.create_task(self._move_prices())
             yield

@@ -58,8 +58,8 @@ struct GenesisCommand: ParsableCommand {
     @Flag(
       inversion: .prefixedNo, exclusivity: .exclusive,
       help: """
-        Set the recommended price limits, trading band, surface checks, custody limits and listing rules. (default: \
-        protected, unless it is a test network)
+        Set the recommended price limits, trading band, surface checks, custody limits and listing rules, and list \
+        perpetuals. (default: protected, unless it is a test network)
         """)
     var protected: Bool?
     @Option(help: ArgumentHelp("Opening balance of the insurance fund, which must be paid in.", valueName: "usd"))
@@ -129,6 +129,7 @@ struct GenesisCommand: ParsableCommand {
           created.protectPrices()
           created.protectWithdrawals()
           created.listingRules = created.underlyings.map(ListingRuleDocument.recommended)
+          created.listPerpetuals()
         }
         if vault {
           created.protectWithdrawals()

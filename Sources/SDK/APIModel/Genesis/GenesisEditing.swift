@@ -21,6 +21,18 @@ extension GenesisFile {
     return file
   }
 
+  /// PERP-1: adds a perpetual for each underlying, in the steps that are recommended for its futures. Before protocol version 7
+  /// it adds nothing.
+  public mutating func listPerpetuals() {
+    guard ProtocolRules(version: protocolVersion ?? 1).hasPerpetuals else { return }
+    for symbol in underlyings {
+      let rule: ListingRuleDocument = .recommended(for: symbol)
+      let name: String = InstrumentName.format(
+        InstrumentID(perpetualOf: 0), underlyings: [UnderlyingTerms(symbol: symbol)])
+      instruments.append(Instrument(name: name, tick: rule.futureTick, lot: rule.futureLot))
+    }
+  }
+
   /// Adds a validator; the order of validators is part of the chain's identity.
   public mutating func add(_ validator: Validator) throws(GenesisError) {
     var entry = validator

@@ -177,6 +177,7 @@ public struct Devnet: Sendable {
       file.instruments = SyntheticListing.instruments(from: start).map {
         GenesisFile.Instrument(name: $0.name, tick: $0.tick, lot: $0.lot)
       }
+      file.listPerpetuals()
     }
     if let modelGenesis {
       (file.time, file.clockStart, file.clockRate) = (

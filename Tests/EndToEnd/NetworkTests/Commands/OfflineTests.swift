@@ -226,6 +226,8 @@ extension NetworkTests {
         for section in ["trading", "custody", "listingRules"] {
           #expect(genesis.keys.contains(section) == isProtected, "\(options): \(section)")
         }
+        let listed = genesis["instruments"].list.map { $0["name"].text }
+        #expect(listed == (isProtected ? ["BTC-PERP", "ETH-PERP"] : []), "\(options)")
         // Every new genesis states the basis weight, because a file without it means an older value.
         let risk = genesis["risk"].keys
         #expect(risk.contains("basisPpm") && (risk.count > 1) == isProtected, "\(options): \(risk)")

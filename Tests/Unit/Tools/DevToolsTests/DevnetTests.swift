@@ -42,6 +42,18 @@ import Testing
     #expect((try GenesisFile.load(devnet.layout.genesis).sealing != nil) == isOn)
   }
 
+  @Test(arguments: [(7, true, true), (7, false, false), (6, true, false)] as [(UInt32, Bool, Bool)])
+  func `PERP-1 A devnet lists a perpetual for each underlying if it can`(version: UInt32, lists: Bool, hasThem: Bool)
+    throws
+  {
+    let directory = TemporaryDirectory()
+    var options = DevnetOptions()
+    (options.protocolVersion, options.listInstruments) = (version, lists)
+    let devnet = try Devnet.create(at: directory.path + "/net", options: options)
+    let names = try GenesisFile.load(devnet.layout.genesis).instruments.map(\.name)
+    #expect(names.filter { $0.hasSuffix("-PERP") } == (hasThem ? ["BTC-PERP", "ETH-PERP"] : []))
+  }
+
   @Test func aNetworkLikeAnotherSharesItsTradersAndMarketButNotItsChain() throws {
     let directory = TemporaryDirectory()
     var options = DevnetOptions()
