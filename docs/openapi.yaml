@@ -558,6 +558,31 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/funding:
+    get:
+      operationId: listFundingRates
+      x-listeners: [socket, readOnly, trading]
+      tags: [reads]
+      summary: "The funding rate and total of each perpetual"
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The listed perpetuals, in the order of their underlyings."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FundingRates"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/combos:
     get:
       operationId: listCombos
@@ -1782,7 +1807,7 @@ paths:
         - name: instruments
           in: query
           required: false
-          description: "Limit the topics trades, books, orders, instruments, greeks and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit the same topics, to any number of instruments, but not the Greeks of named ones. No other topic is limited."
+          description: "Limit the topics trades, books, orders, instruments, greeks, funding and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit the same topics, to any number of instruments, but not the Greeks of named ones. No other topic is limited."
           schema:
             type: string
         - $ref: "#/components/parameters/FilterUnderlying"
@@ -1809,7 +1834,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent), in the topic instruments; settlement, in the topics settlements and instruments (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); validatorChange, in the topic governance (ChangeOutcome); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks is sent when an expiry has changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx. If the topic account names an account that does not exist, the header Account-Warning says so, and names the owner of a delegated key."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent) or perpetual (PerpetualEvent), in the topic instruments; settlement (SettlementEvent) and perpetualSettlement (PerpetualSettlementEvent), in the topics settlements and instruments; funding (FundingEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); validatorChange, in the topic governance (ChangeOutcome); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) and perpetualGreeks (PerpetualGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks and perpetualGreeks are sent when their contracts have changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx. If the topic account names an account that does not exist, the header Account-Warning says so, and names the owner of a delegated key."
           content:
             text/event-stream:
               schema:
@@ -2198,7 +2223,7 @@ components:
       name: name
       in: path
       required: true
-      description: "Such as BTC-27MAR26-100000-C, or BTC-27MAR26 for a future."
+      description: "Such as BTC-27MAR26-100000-C, BTC-27MAR26 for a future, or BTC-PERP."
       schema:
         type: string
     MarketName:
@@ -2254,7 +2279,7 @@ components:
       name: kind
       in: query
       required: false
-      description: "Only these kinds, separated by commas: call, put, option, future or combo."
+      description: "Only these kinds, separated by commas: call, put, option, future, perpetual or combo. A perpetual does not count as a future."
       schema:
         type: string
     FilterStrike:
@@ -2451,7 +2476,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, governance, certificates, instruments and greeks. greeks covers whole expiries, or only the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, governance, certificates, funding, instruments and greeks. greeks covers whole expiries, or only the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -3866,6 +3891,74 @@ components:
           $ref: "#/components/schemas/Hash"
         amount:
           $ref: "#/components/schemas/Decimal"
+    FundingEvent:
+      description: "A perpetual's funding total has changed. No cash moves until a position closes."
+      type: object
+      required: [instrument, amount, total, rate, markPrice, height]
+      properties:
+        instrument:
+          type: string
+        amount:
+          description: "What one long contract has paid with this event, in USD. A short one has received as much."
+          $ref: "#/components/schemas/Decimal"
+        total:
+          description: "What one long contract has paid since the listing."
+          $ref: "#/components/schemas/Decimal"
+        rate:
+          description: "The rate of the period that has just ended, as a fraction for eight hours."
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
+    FundingRate:
+      description: "The rates are those of the last period that has ended. Each is a fraction of the index for eight hours, and longs pay a positive one."
+      type: object
+      required: [instrument, rate, carry, premium, total, index, periodEnd, endsAt]
+      properties:
+        instrument:
+          type: string
+        rate:
+          description: "The carry plus the premium."
+          $ref: "#/components/schemas/Decimal"
+        carry:
+          description: "The interest that dated futures imply."
+          $ref: "#/components/schemas/Decimal"
+        premium:
+          description: "The part that follows the perpetual's own book."
+          $ref: "#/components/schemas/Decimal"
+        total:
+          description: "What one long contract has paid since the listing, in USD."
+          $ref: "#/components/schemas/Decimal"
+        index:
+          description: "It is also the perpetual's mark. Null while there is none."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        periodEnd:
+          description: "The first index from this time on ends the running period. Null before the first price, and once trading has ended."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+        endsAt:
+          description: "When trading stops, if a quorum has announced the perpetual's end."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
+    FundingRates:
+      type: object
+      required: [perpetuals, height, stateRoot, consistency]
+      properties:
+        perpetuals:
+          type: array
+          items:
+            $ref: "#/components/schemas/FundingRate"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
     Funds:
       type: object
       required: [insurance, houseCapital, defaultFund, earnedFees, claims, required, houseRequired, coverage, members, backstops]
@@ -4023,7 +4116,7 @@ components:
         price:
           $ref: "#/components/schemas/Decimal"
         forward:
-          description: "Index or forward, the volatility of a year at the strike, and days to the expiry."
+          description: "Index or forward, the volatility of a year at the strike, and days to the expiry (0 for a perpetual)."
           $ref: "#/components/schemas/Decimal"
         volatility:
           $ref: "#/components/schemas/Decimal"
@@ -4049,7 +4142,7 @@ components:
         underlying:
           type: string
         expiry:
-          description: "Only in the sums of one expiry."
+          description: "Only in the sums of one expiry. Among those, the row without it is the perpetual's."
           $ref: "#/components/schemas/Time"
         delta:
           $ref: "#/components/schemas/Decimal"
@@ -4283,7 +4376,7 @@ components:
         name:
           type: string
         kind:
-          description: "One of future, call or put."
+          description: "One of future, perpetual, call or put."
           type: string
         underlying:
           type: string
@@ -4292,7 +4385,10 @@ components:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         expiry:
-          $ref: "#/components/schemas/Time"
+          description: "Null for a perpetual."
+          oneOf:
+            - $ref: "#/components/schemas/Time"
+            - type: "null"
         state:
           description: "One of open, pending, auction, postOnly, reduceOnly, cancelOnly, halted, settling or settled."
           type: string
@@ -4393,6 +4489,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Instrument"
+        perpetuals:
+          description: "A node of release 0.6.0 omits them."
+          type: array
+          items:
+            $ref: "#/components/schemas/Instrument"
         height:
           type: integer
     Instruments:
@@ -4400,6 +4501,12 @@ components:
       required: [instruments, height, stateRoot, consistency]
       properties:
         instruments:
+          description: "The options and the dated futures, so each has an expiry."
+          type: array
+          items:
+            $ref: "#/components/schemas/Instrument"
+        perpetuals:
+          description: "A node of release 0.6.0 omits them."
           type: array
           items:
             $ref: "#/components/schemas/Instrument"
@@ -5741,6 +5848,58 @@ components:
         voided:
           description: "A voided batch keeps its place until it is due."
           type: boolean
+    PerpetualEvent:
+      description: "A perpetual's listing, or a change of its own state."
+      type: object
+      required: [instrument, underlying, state, height]
+      properties:
+        instrument:
+          type: string
+        underlying:
+          type: string
+        state:
+          description: "listed, or the new state. settling means that a quorum has ended it."
+          type: string
+        height:
+          type: integer
+    PerpetualGreeks:
+      description: "The state and mark of an underlying's perpetual. It replaces the last such event. `MarketDataWriter` writes its bytes."
+      type: object
+      required: [underlying, forward, instruments, height]
+      properties:
+        underlying:
+          type: string
+        forward:
+          description: "The index."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        instruments:
+          type: array
+          minItems: 1
+          maxItems: 1
+          items:
+            $ref: "#/components/schemas/MarkedInstrument"
+        height:
+          type: integer
+    PerpetualSettlementEvent:
+      description: "A perpetual that a quorum has ended is settled at this price of its underlying."
+      type: object
+      required: [instrument, underlying, price, positions, paid, height]
+      properties:
+        instrument:
+          type: string
+        underlying:
+          type: string
+        price:
+          $ref: "#/components/schemas/Decimal"
+        positions:
+          type: integer
+        paid:
+          description: "The total paid to the accounts that gained."
+          $ref: "#/components/schemas/Decimal"
+        height:
+          type: integer
     Position:
       type: object
       required: [instrument, quantity, averagePrice, markPrice]
@@ -5751,6 +5910,7 @@ components:
           description: "Negative if short."
           $ref: "#/components/schemas/Decimal"
         averagePrice:
+          description: "For a perpetual it includes the funding so far, and so is the break-even price."
           $ref: "#/components/schemas/Decimal"
         markPrice:
           description: "Empty while there is no mark."
@@ -5786,7 +5946,7 @@ components:
         price:
           $ref: "#/components/schemas/Decimal"
         entry:
-          description: "The cost basis for the receiver's average price, with the sign of `quantity`: price times `quantity` or, between one owner's accounts, the original cost."
+          description: "The cost basis for the receiver's average price, with the sign of `quantity`: price times `quantity` or, between one owner's accounts, the original cost. For a perpetual, that price is less the funding total."
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
@@ -7026,6 +7186,7 @@ components:
           description: "Negative if it is short."
           $ref: "#/components/schemas/Decimal"
         averagePrice:
+          description: "For a perpetual it includes the funding so far, and so is the break-even price."
           $ref: "#/components/schemas/Decimal"
         markPrice:
           description: "Null, like `unrealised`, before the instrument's first price."

@@ -34,6 +34,7 @@ public struct PositionDocument: Codable, Sendable {
   public var instrument: String
   /// Negative if short.
   public var quantity: DecimalText
+  /// For a perpetual it includes the funding so far, and so is the break-even price.
   public var averagePrice: DecimalText
   /// Empty while there is no mark.
   public var markPrice: DecimalOrEmptyText

@@ -22,6 +22,7 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var instrument: String
     /// Negative if it is short.
     public var quantity: DecimalText
+    /// For a perpetual it includes the funding so far, and so is the break-even price.
     public var averagePrice: DecimalText
     /// Null, like `unrealised`, before the instrument's first price.
     @Nullable public var markPrice: DecimalText?

@@ -13,12 +13,14 @@ import Wire
 public func money(_ value: Int64) -> String { Decimal.format(value, scale: Decimal.moneyScale) }
 public func lots(_ value: Int64) -> String { Decimal.format(value, scale: Decimal.quantityScale) }
 
-extension InstrumentKind {
-  var name: String {
-    switch self {
-    case .future: "future"
-    case .call: "call"
-    case .put: "put"
+extension InstrumentID {
+  /// Its `kind` in the API. The engine counts a perpetual among the futures, and users do not.
+  var kindName: String {
+    switch kind {
+    case .future?: isPerpetual ? "perpetual" : "future"
+    case .call?: "call"
+    case .put?: "put"
+    case nil: "combo"
     }
   }
 }
@@ -142,8 +144,9 @@ extension DelegationDocument {
 extension InstrumentDocument {
   public init(_ view: InstrumentView) {
     self.init(
-      id: String(view.id.raw), name: view.name, kind: view.kind.name, underlying: view.underlying,
-      strike: view.kind.isOption ? money(view.strike) : nil, expiry: ISO8601.format(view.expiry),
+      id: String(view.id.raw), name: view.name, kind: view.id.kindName, underlying: view.underlying,
+      strike: view.kind.isOption ? money(view.strike) : nil,
+      expiry: view.id.isPerpetual ? nil : ISO8601.format(view.expiry),
       state: String(describing: view.state), tick: money(view.tick), lot: lots(view.lot),
       markPrice: view.markPrice.map(money), index: view.index.map(money), bestBid: view.bestBid.map(money),
       bestAsk: view.bestAsk.map(money), lastPrice: view.lastPrice.map(money), volume: lots(view.volume),

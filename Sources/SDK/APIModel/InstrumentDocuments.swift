@@ -4,11 +4,12 @@ public struct InstrumentDocument: Codable, Sendable {
   /// The 64-bit instrument ID of transactions, in decimal.
   public var id: IntegerText
   public var name: String
-  /// One of future, call or put.
+  /// One of future, perpetual, call or put.
   public var kind: String
   public var underlying: String
   @Nullable public var strike: DecimalText?
-  public var expiry: TimeText
+  /// Null for a perpetual.
+  @Nullable public var expiry: TimeText?
   /// One of open, pending, auction, postOnly, reduceOnly, cancelOnly, halted, settling or settled.
   public var state: String
   public var tick: DecimalText
@@ -38,10 +39,16 @@ public struct AuctionDocument: Codable, Sendable {
 }
 
 public struct InstrumentsDocument: Codable, Sendable {
+  /// The options and the dated futures, so each has an expiry.
   public var instruments: [InstrumentDocument]
+  /// A node of release 0.6.0 omits them.
+  public var perpetuals: [InstrumentDocument]?
   public var height: UInt64
   public var stateRoot: HashText
   public var consistency: ConsistencyText
+
+  /// Both lists in one.
+  public var contracts: [InstrumentDocument] { instruments + (perpetuals ?? []) }
 
   public init(instruments: [InstrumentDocument], height: UInt64, stateRoot: String, consistency: String) {
     self.instruments = instruments

@@ -17,7 +17,7 @@ public struct InstrumentFilter: Hashable, Sendable {
     public var description: String { "\(parameter.rawValue) \(cause)" }
   }
 
-  private static let kindNames: [String] = ["call", "put", "option", "future", "combo"]
+  private static let kindNames: [String] = ["call", "put", "option", "future", "perpetual", "combo"]
 
   private var underlyings: [UnderlyingID]?
   private var expiry: TypedTime?
@@ -43,12 +43,12 @@ public struct InstrumentFilter: Hashable, Sendable {
     }
   }
 
-  /// A combo has no expiry or strike of its own, and a future no strike, so those conditions exclude them.
+  /// A combo or a perpetual has no expiry or strike of its own, and a future no strike, so those conditions exclude them.
   public func matches(_ id: InstrumentID, state: @autoclosure () -> InstrumentState?) -> Bool {
     let isOption: Bool = id.kind?.isOption == true
     if let underlyings, !underlyings.contains(id.underlying) { return false }
-    if let expiry, id.isCombo || !expiry.contains(id.expiry) { return false }
-    if let kinds, !kinds.contains(id.kind?.name ?? "combo"), !(isOption && kinds.contains("option")) { return false }
+    if let expiry, id.isCombo || id.isPerpetual || !expiry.contains(id.expiry) { return false }
+    if let kinds, !kinds.contains(id.kindName), !(isOption && kinds.contains("option")) { return false }
     if let minStrike, !isOption || id.strike < minStrike { return false }
     if let maxStrike, !isOption || id.strike > maxStrike { return false }
     guard let states else { return true }

@@ -87,6 +87,6 @@ extension AccountGreeksDocument.Total {
 
   public init(_ sums: AccountGreeks.Expiry, underlyings: [UnderlyingTerms]) {
     self.init(sums.total, underlyings: underlyings)
-    expiry = ISO8601.format(sums.expiry)
+    expiry = sums.expiry == InstrumentID.perpetualExpiry ? nil : ISO8601.format(sums.expiry)
   }
 }

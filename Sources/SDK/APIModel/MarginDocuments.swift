@@ -79,7 +79,7 @@ public struct GreeksDocument: Codable, Sendable {
   /// Present only in an account's Greeks.
   public var quantity: DecimalText?
   public var price: DecimalText
-  /// Index or forward, the volatility of a year at the strike, and days to the expiry.
+  /// Index or forward, the volatility of a year at the strike, and days to the expiry (0 for a perpetual).
   public var forward: DecimalText
   public var volatility: DecimalText
   public var days: DecimalText
@@ -109,7 +109,7 @@ public struct InstrumentGreeksDocument: Codable, Sendable {
 public struct AccountGreeksDocument: Codable, Sendable {
   public struct Total: Codable, Sendable {
     public var underlying: String
-    /// Only in the sums of one expiry.
+    /// Only in the sums of one expiry. Among those, the row without it is the perpetual's.
     public var expiry: TimeText?
     public var delta: DecimalText
     /// Delta times the index, in USD.

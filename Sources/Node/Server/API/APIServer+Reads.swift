@@ -91,6 +91,18 @@ extension APIServer {
     return APIResponse.response(catalog.reply(all, at: point, filter: filter))
   }
 
+  func fundingRates(_ request: Request) async throws -> Response {
+    let terms = underlyings
+    return APIResponse.json(
+      try await read(try ReadOptions(request)) { replica, point in
+        let rates = replica.clearing.fundings().map {
+          FundingRateDocument($0, index: replica.clearing.instrument($0.instrument)?.index, underlyings: terms)
+        }
+        return FundingRatesDocument(
+          perpetuals: rates, height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
+      })
+  }
+
   func combos(_ request: Request) async throws -> Response {
     let terms = underlyings
     return APIResponse.json(

@@ -41,13 +41,19 @@ final class InstrumentCatalog: Sendable {
       let wanted = views.indices.filter { filter.matches(views[$0].id, state: views[$0].state) }
       var reply = ByteBufferAllocator().buffer(capacity: wanted.reduce(256) { $0 + encoded.texts[$1].count + 1 })
       reply.writeString("{\"consistency\":\"\(point.consistency)\",\"height\":\(point.height),\"instruments\":[")
-      for index in wanted {
-        if index != wanted.first { reply.writeInteger(UInt8(ascii: ",")) }
-        reply.writeBytes(encoded.texts[index])
-      }
+      Self.write(encoded.texts, at: wanted.filter { !views[$0].id.isPerpetual }, to: &reply)
+      reply.writeString("],\"perpetuals\":[")
+      Self.write(encoded.texts, at: wanted.filter { views[$0].id.isPerpetual }, to: &reply)
       reply.writeString("],\"stateRoot\":\"\(point.stateRoot)\"}\n")
       if filter.isEmpty { encoded.whole = (point, reply) }
       return reply
+    }
+  }
+
+  private static func write(_ texts: [[UInt8]], at indices: [Int], to reply: inout ByteBuffer) {
+    for index in indices {
+      if index != indices.first { reply.writeInteger(UInt8(ascii: ",")) }
+      reply.writeBytes(texts[index])
     }
   }
 }

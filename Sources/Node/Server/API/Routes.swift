@@ -42,6 +42,7 @@ extension Route {
     Route(.get, "/v1/instruments/{name}/greeks", .everyone(.read)) {
       try await $0.api.instrumentGreeks($0.request, $0.context)
     },
+    Route(.get, "/v1/funding", .everyone(.read)) { try await $0.api.fundingRates($0.request) },
     Route(.get, "/v1/combos", .everyone(.read)) { try await $0.api.combos($0.request) },
     Route(.get, "/v1/books/{name}", .everyone(.read), query: "depth") { try await $0.api.book($0.request, $0.context) },
     Route(.get, "/v1/books/{name}/orders", .everyone(.read), query: "depth") {

@@ -24,5 +24,7 @@ struct BookEventDocument: Codable, Sendable {
 /// Up to 256 instruments. Their states leave out measures and stale prices.
 struct InstrumentSnapshotDocument: Codable, Sendable {
   var instruments: [InstrumentDocument]
+  /// A node of release 0.6.0 omits them.
+  var perpetuals: [InstrumentDocument]?
   var height: UInt64
 }

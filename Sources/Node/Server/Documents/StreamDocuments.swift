@@ -140,7 +140,7 @@ struct PositionMovedEventDocument: Codable, Sendable {
   var quantity: DecimalText
   var price: DecimalText
   /// The cost basis for the receiver's average price, with the sign of `quantity`: price times `quantity` or, between
-  /// one owner's accounts, the original cost.
+  /// one owner's accounts, the original cost. For a perpetual, that price is less the funding total.
   var entry: DecimalText
   var height: UInt64
 }

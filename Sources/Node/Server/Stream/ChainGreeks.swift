@@ -48,7 +48,7 @@ struct ChainGreeks: Sendable {
     for expiry in expiries where events.wanted.concerns(expiry.key.underlying, expiry: expiry.key.expiry) {
       if let known, expiry.changedAt <= known { continue }
       let data = Array("{\"height\":\(height),".utf8) + expiry.json(events.encoder).dropFirst()
-      StreamEvent.append(name: "expiryGreeks", data: data, to: &text)
+      StreamEvent.append(name: expiry.key.isPerpetual ? "perpetualGreeks" : "expiryGreeks", data: data, to: &text)
     }
   }
 }

@@ -16,10 +16,10 @@ import Threshold
 struct StreamTopics: Hashable, Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
-    "sealing", "account", "interchain", "private", "governance", "instruments",
+    "sealing", "account", "interchain", "private", "governance", "instruments", "funding",
   ]
   /// The topics that each kind of filter narrows.
-  static let byInstrument: [String] = ["trades", "books", "orders", "account", "instruments", "greeks"]
+  static let byInstrument: [String] = ["trades", "books", "orders", "account", "instruments", "greeks", "funding"]
   static let byAccount: [String] = ["account", "interchain", "private"]
   /// Instruments that may be named.
   static let instrumentsMax = 64
@@ -130,8 +130,11 @@ struct StreamEvents: Sendable {
   }
 
   private func snapshot(_ instruments: ArraySlice<InstrumentView>, height: Height) -> [UInt8] {
-    let list = encoder.write { writer in instruments.map { writer.instrument($0) } }
-    return Self.text("instrumentSnapshot", Self.json("{\"height\":\(height),\"instruments\":[", list, "]}"))
+    func list(ofPerpetuals: Bool) -> [[UInt8]] {
+      encoder.write { writer in instruments.filter { $0.id.isPerpetual == ofPerpetuals }.map { writer.instrument($0) } }
+    }
+    let dated = Self.json("{\"height\":\(height),\"instruments\":[", list(ofPerpetuals: false), "],")
+    return Self.text("instrumentSnapshot", dated + Self.json("\"perpetuals\":[", list(ofPerpetuals: true), "]}"))
   }
 
   private func snapshot(_ measures: [ActiveMeasure], height: Height) -> [UInt8] {
@@ -239,11 +242,9 @@ struct StreamEvents: Sendable {
           price: money(price), height: height), to: &list)
     case .expirySettled(let underlying, let expiry, let price, _, let positions)
     where wanted.has("settlements") || wanted.has("instruments") && wanted.concerns(underlying, expiry: expiry):
-      add(
-        "settlement", id,
-        SettlementEventDocument(
-          underlying: name(underlying), expiry: expiry, price: price, positions: positions,
-          paid: Self.paid(underlying, expiry, in: block), height: height), to: &list)
+      addSettlement(of: FeedKey(underlying, expiry), price: price, positions: positions, id, to: &list)
+    case .funding(let event) where wanted.has("funding") && wanted.concerns(event.instrument):
+      add("funding", id, FundingEventDocument(event, height: height, underlyings: underlyings), to: &list)
     case .marginCall(let account, let equity, let maintenance) where wanted.has("margin"):
       add(
         "marginCall", id,
@@ -283,10 +284,34 @@ struct StreamEvents: Sendable {
   ) {
     guard wanted.has("instruments"), wanted.concerns(instrument), let kind = instrument.kind else { return }
     let height = list.block.block.height
-    add(
-      "instrument", id,
-      InstrumentEventDocument(instrument, of: kind, became: state(), height: height, underlyings: underlyings),
-      to: &list)
+    if instrument.isPerpetual {
+      add(
+        "perpetual", id, PerpetualEventDocument(instrument, became: state(), height: height, underlyings: underlyings),
+        to: &list)
+    } else {
+      add(
+        "instrument", id,
+        InstrumentEventDocument(instrument, of: kind, became: state(), height: height, underlyings: underlyings),
+        to: &list)
+    }
+  }
+
+  private func addSettlement(of key: FeedKey, price: Price, positions: UInt32, _ id: String, to list: inout List) {
+    let block = list.block.block
+    var paid: Amount { Self.paid(key.underlying, key.expiry, in: block) }
+    if key.isPerpetual {
+      add(
+        "perpetualSettlement", id,
+        PerpetualSettlementEventDocument(
+          of: key.underlying, price: price, positions: positions, paid: paid, height: block.height,
+          underlyings: underlyings), to: &list)
+    } else {
+      add(
+        "settlement", id,
+        SettlementEventDocument(
+          underlying: name(key.underlying), expiry: key.expiry, price: price, positions: positions, paid: paid,
+          height: block.height), to: &list)
+    }
   }
 
   private func addLiquidation(_ event: Event, _ id: String, _ height: Height, to list: inout List) {

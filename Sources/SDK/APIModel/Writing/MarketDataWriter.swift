@@ -94,11 +94,12 @@ public struct MarketDataWriter: ~Copyable {
     if let auction = view.auction { json.encode(AuctionDocument(auction)) } else { json.literal("null") }
     money("bestAsk", view.bestAsk)
     money("bestBid", view.bestBid)
-    string("expiry", expiry.text)
+    json.key("expiry")
+    if view.id.isPerpetual { json.literal("null") } else { json.string(expiry.text) }
     json.key("id")
     json.identifier(view.id.raw)
     money("index", view.index)
-    string("kind", view.kind.name)
+    string("kind", view.id.kindName)
     money("lastPrice", view.lastPrice)
     lots("lot", view.lot)
     money("markPrice", view.markPrice)
@@ -114,14 +115,15 @@ public struct MarketDataWriter: ~Copyable {
     return Array(json.bytes)
   }
 
-  /// The data of the stream event `expiryGreeks`, without its height. `remaining` is the time to expiry in nanoseconds.
+  /// The data of the stream event `expiryGreeks` or `perpetualGreeks`, without its height.
+  /// `remaining` is the time to expiry in nanoseconds.
   public mutating func greeks(of key: FeedKey, forward: Price?, remaining: Int64?, _ rows: [GreeksRow]) -> [UInt8] {
     json.removeAll()
     json.open("{")
     string("underlying", underlyings.symbol(of: key.underlying))
-    string("expiry", ISO8601.format(key.expiry))
+    if !key.isPerpetual { string("expiry", ISO8601.format(key.expiry)) }
     money("forward", forward)
-    if let remaining { decimal("days", remaining / (Duration64.day / 1_000_000), scale: 6) }
+    if let remaining, !key.isPerpetual { decimal("days", remaining / (Duration64.day / 1_000_000), scale: 6) }
     json.key("instruments")
     json.open("[")
     for row in rows {

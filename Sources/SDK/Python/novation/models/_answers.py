@@ -595,6 +595,39 @@ class Fees(Model):
     tiers: list[GenesisFeeTier] = field(default_factory=list)
 
 
+class FundingEvent(Model):
+    """A perpetual's funding total has changed. No cash moves until a position closes."""
+
+    instrument: str
+    amount: Decimal
+    total: Decimal
+    rate: Decimal
+    mark_price: Decimal
+    height: int
+
+
+class FundingRate(Model):
+    """The rates are those of the last period that has ended. Each is a fraction of the index for eight hours, and
+    longs pay a positive one.
+    """
+
+    instrument: str
+    rate: Decimal
+    carry: Decimal
+    premium: Decimal
+    total: Decimal
+    index: Decimal | None
+    period_end: datetime | None
+    ends_at: datetime | None
+
+
+class FundingRates(Model):
+    perpetuals: list[FundingRate]
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
+
+
 class GenesisMatching(Model):
     """Who trades first at a price (rules M1 to M3)."""
 
@@ -1133,6 +1166,37 @@ class Parameters(Model):
     height: int = field(compare=False)
     state_root: str = field(compare=False)
     consistency: str = field(compare=False)
+
+
+class PerpetualEvent(Model):
+    """A perpetual's listing, or a change of its own state."""
+
+    instrument: str
+    underlying: str
+    state: str
+    height: int
+
+
+class PerpetualGreeks(Model):
+    """The state and mark of an underlying's perpetual. It replaces the last such event. `MarketDataWriter` writes
+    its bytes.
+    """
+
+    underlying: str
+    forward: Decimal | None
+    instruments: list[Mark]
+    height: int
+
+
+class PerpetualSettlementEvent(Model):
+    """A perpetual that a quorum has ended is settled at this price of its underlying."""
+
+    instrument: str
+    underlying: str
+    price: Decimal
+    positions: int
+    paid: Decimal
+    height: int
 
 
 class PositionMovedEvent(Model):
