@@ -19,9 +19,10 @@ struct ExpiryPayoff {
   /// The price to which later forwards keep their ratio: the first forward, or in the window the index.
   private let reference: Price
 
-  /// Nil without a position. `valueNow` is the whole account's, so whatever is not in `positions` keeps its present value.
+  /// Nil without a position that expires. `valueNow` is the whole account's, so whatever is not in `positions` keeps its present value.
   init?(_ positions: [AccountGreeks.Position], index: Price, valueNow: Amount) {
-    guard let first = positions.map(\.greeks).min(by: { $0.instrument.expiry < $1.instrument.expiry }) else {
+    let dated = positions.map(\.greeks).filter { !$0.instrument.isPerpetual }
+    guard let first = dated.min(by: { $0.instrument.expiry < $1.instrument.expiry }) else {
       return nil
     }
     expiry = first.instrument.expiry
@@ -70,6 +71,8 @@ struct ExpiryPayoff {
 
   private func mark(of contract: InstrumentGreeks, at price: Price) -> Price {
     let id = contract.instrument
+    // A perpetual is marked on the index. The funding until the expiry is not known, so it is left out.
+    guard !id.isPerpetual else { return price }
     let later = Price(clamping: Int128(price) * Int128(contract.forward) / Int128(reference))
     let forward = min(Limits.maxPrice, max(Limits.pricePerLot, id.expiry == expiry ? settlement(at: price) : later))
     guard id.kind != .future else { return forward }

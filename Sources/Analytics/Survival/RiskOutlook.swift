@@ -42,7 +42,7 @@ public struct RiskOutlook: Sendable {
   public let limits: [Limit]
   /// Ascending by price.
   public let today: [Point]
-  /// The first expiry of the positions, or nil if there are only orders.
+  /// The first expiry of the positions, or nil if there are only orders and perpetuals.
   public let expiry: Timestamp?
   /// The value at that expiry, if the index goes to each price and stays there. Later contracts keep their present volatilities and their present premium over the first
   /// forward. The points include the strikes at which the line bends.

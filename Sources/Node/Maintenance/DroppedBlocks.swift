@@ -86,7 +86,8 @@ struct DroppedBlocks {
     case .liquidationEnded(let account): return Entry("liquidationEnded", account: account)
     case .expirySettled(let underlying, let expiry, let price, _, _):
       let symbol = underlyings.dropFirst(Int(underlying)).first?.symbol ?? "\(underlying)"
-      return Entry("expirySettled", "\(symbol) \(ISO8601.format(expiry))", amount: price)
+      let date = expiry == InstrumentID.perpetualExpiry ? "perpetual" : ISO8601.format(expiry)
+      return Entry("expirySettled", "\(symbol) \(date)", amount: price)
     default:
       return DroppedPayment(event, at: 0).map { Entry($0.kind, $0.subject, account: $0.account, amount: $0.amount) }
     }

@@ -29,10 +29,12 @@ public struct AccountRiskDocument: Codable, Sendable {
     @Nullable public var unrealised: DecimalText?
     /// Null without a price, and after the expiry.
     @Nullable public var greeks: Greeks?
+    /// Only for a perpetual: its rate in `/v1/funding`.
+    public var fundingRate: DecimalText?
 
     public init(
       instrument: String, quantity: String, averagePrice: String, markPrice: String?, unrealised: String?,
-      greeks: Greeks?
+      greeks: Greeks?, fundingRate: String? = nil
     ) {
       self.instrument = instrument
       self.quantity = quantity
@@ -40,6 +42,7 @@ public struct AccountRiskDocument: Codable, Sendable {
       self.markPrice = markPrice
       self.unrealised = unrealised
       self.greeks = greeks
+      self.fundingRate = fundingRate
     }
   }
 
@@ -139,7 +142,7 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var limits: [Limit]
     /// The account's value against the index, ascending by price like `atExpiry`.
     public var today: [Point]
-    /// The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if there are only orders.
+    /// The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if no position expires.
     @Nullable public var expiry: String?
     /// The value at that expiry, if the index goes to each price and stays there.
     public var atExpiry: [Point]
@@ -261,7 +264,7 @@ public struct AccountRiskDocument: Codable, Sendable {
   public var margin: MarginDocument
   /// From the highest down. Before protocol version 4 there is no stop level.
   public var levels: [Level]
-  /// Absent if the account has no position.
+  /// Absent if the account has no position that expires.
   public var nextExpiry: NextExpiry?
   /// The sum over the positions that have a mark.
   public var unrealised: DecimalText
@@ -311,4 +314,7 @@ extension AccountRiskDocument {
   public var lacksPrice: Bool {
     underlyings.contains { $0.index == nil } || positions.contains { $0.markPrice == nil }
   }
+
+  /// Whether `averagePrice` includes funding in some position, and so should be called the break-even price.
+  public var holdsPerpetual: Bool { positions.contains { $0.fundingRate != nil } }
 }

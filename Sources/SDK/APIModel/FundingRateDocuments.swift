@@ -25,7 +25,7 @@ public struct FundingRateDocument: Codable, Sendable {
 
   public init(_ view: FundingView, index: Price?, underlyings: [UnderlyingTerms]) {
     instrument = InstrumentName.format(view.instrument, underlyings: underlyings)
-    rate = fraction(ppb: view.rate.totalPpb)
+    rate = view.rate.text
     carry = fraction(ppb: view.rate.totalPpb - view.rate.premiumPpb)
     premium = fraction(ppb: view.rate.premiumPpb)
     total = money(view.total.perContract)
@@ -65,10 +65,15 @@ package struct FundingEventDocument: Codable, Sendable {
     instrument = InstrumentName.format(event.instrument, underlyings: underlyings)
     amount = money(event.total.perContract - event.previous.perContract)
     total = money(event.total.perContract)
-    rate = fraction(ppb: event.rate.totalPpb)
+    rate = event.rate.text
     markPrice = money(event.mark)
     self.height = height
   }
 }
 
-private func fraction(ppb: Int64) -> String { Decimal.format(ppb, scale: 9) }
+extension FundingRate {
+  /// Both parts together, as the API writes them.
+  public var text: String { fraction(ppb: totalPpb) }
+}
+
+private func fraction(ppb: Int64) -> String { Decimal.format(ppb, scale: FundingText.scale) }

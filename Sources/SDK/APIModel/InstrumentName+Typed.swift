@@ -20,6 +20,9 @@ extension InstrumentName {
       text, "is not an instrument of this network, whose underlyings are \(symbols.joined(separator: ", "))\(guess)")
   }
 
+  /// Whether a name that a node has written is that of a perpetual.
+  public static func isPerpetual(_ name: String) -> Bool { name.hasSuffix("-PERP") }
+
   /// The underlying of a symbol in any case.
   public static func resolve(
     underlying text: String, underlyings: [UnderlyingTerms]

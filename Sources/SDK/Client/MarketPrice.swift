@@ -129,7 +129,7 @@ extension NodeAPI {
   }
 
   private func allListed(_ timeout: Duration) async throws(CommandFailure) -> [Listing] {
-    try await read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout: timeout).instruments.map(
+    try await read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout: timeout).contracts.map(
       Listing.init)
   }
 

@@ -11,7 +11,7 @@ public struct GreekSums: Sendable, Hashable {
   public struct Sum: Sendable, Hashable {
     /// Such as `BTC`.
     public let underlying: String
-    /// Nil for the sums of the whole underlying.
+    /// Nil for the sums of the whole underlying, and in `expiries` for those of its perpetual.
     public let expiry: Date?
     /// The change of the value for one dollar of the underlying.
     public let delta: Double

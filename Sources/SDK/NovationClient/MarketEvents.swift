@@ -7,7 +7,7 @@ public import NovationTypes
 
 /// One final change to what can be quoted.
 public struct MarketEvent: Sendable, Hashable {
-  /// What changed.
+  /// What changed. A perpetual counts as an expiry of its own, at `Date.distantFuture`.
   public enum Change: Sendable, Hashable {
     /// An instrument is `listed`, or has a new state such as `open`, `halted`, `auction` or `settling`.
     case instrument(name: String, state: String)
@@ -52,6 +52,20 @@ public struct MarketEvent: Sendable, Hashable {
       let greeks = try event.decoded(as: ExpiryGreeksDocument.self)
       change = try .greeks(
         underlying: greeks.underlying, expiry: greeks.expiry.asTime,
+        instruments: greeks.instruments.map(MarkedInstrument.init))
+      height = greeks.height
+    case "perpetual":
+      let listed = try event.decoded(as: PerpetualEventDocument.self)
+      change = .instrument(name: listed.instrument, state: listed.state)
+      height = listed.height
+    case "perpetualSettlement":
+      let settled = try event.decoded(as: PerpetualSettlementEventDocument.self)
+      change = try .settlement(underlying: settled.underlying, expiry: .distantFuture, price: settled.price.asDecimal)
+      height = settled.height
+    case "perpetualGreeks":
+      let greeks = try event.decoded(as: PerpetualGreeksDocument.self)
+      change = try .greeks(
+        underlying: greeks.underlying, expiry: .distantFuture,
         instruments: greeks.instruments.map(MarkedInstrument.init))
       height = greeks.height
     default: return nil

@@ -70,14 +70,14 @@ public struct NodeClient: Sendable {
   /// The network's chain id, in hexadecimal.
   public var chainID: String { terms.chain.hex }
 
-  /// All listed options and futures.
+  /// All listed options, futures and perpetuals.
   public func instruments() async throws(NovationError) -> [Instrument] {
     try await read(RequestPath("instruments")) { (list: InstrumentsDocument, _) in
-      try list.instruments.map(Instrument.init)
+      try list.contracts.map(Instrument.init)
     }
   }
 
-  /// The option or future with a name such as `BTC-27MAR26-100000-C`.
+  /// The contract with a name such as `BTC-27MAR26-100000-C` or `BTC-PERP`.
   public func instrument(_ name: String) async throws(NovationError) -> Instrument {
     try await read(RequestPath("instruments", name)) { (one: InstrumentReadDocument, _) in
       try Instrument(one.instrument)

@@ -1,11 +1,12 @@
 package import APIModel
 public import FoundationEssentials
 
-/// The terms of an option or a future.
+/// The terms of an option, a future or a perpetual.
 public struct Contract: Sendable, Hashable {
-  /// Future, call or put.
+  /// Future, perpetual, call or put.
   public enum Kind: String, Sendable {
     case future
+    case perpetual
     case call
     case put
   }
@@ -14,11 +15,11 @@ public struct Contract: Sendable, Hashable {
   public let name: String
   /// Such as `BTC`.
   public let underlying: String
-  /// Future, call or put.
+  /// Future, perpetual, call or put.
   public let kind: Kind
-  /// In market time.
+  /// In market time. A perpetual never expires, and has `Date.distantFuture`.
   public let expiry: Date
-  /// Dollars; nil for a future.
+  /// Dollars; nil unless it is an option.
   public let strike: FixedDecimal?
   /// Prices are multiples of this.
   public let tick: FixedDecimal
@@ -31,7 +32,7 @@ public struct Contract: Sendable, Hashable {
     name = terms.name
     underlying = terms.underlying
     kind = try terms.kind.asName(of: Kind.self)
-    expiry = try terms.expiry.asTime
+    expiry = try terms.expiry?.asTime ?? .distantFuture
     strike = try terms.strike?.asDecimal
     tick = try terms.tick.asDecimal
     lot = try terms.lot.asDecimal
@@ -44,7 +45,7 @@ package protocol ContractTerms {
   var name: String { get }
   var underlying: String { get }
   var kind: String { get }
-  var expiry: String { get }
+  var expiry: String? { get }
   var strike: String? { get }
   var tick: String { get }
   var lot: String { get }

@@ -94,6 +94,7 @@ public struct Position: Sendable, Hashable {
   /// Contracts; negative for a short position.
   public let quantity: FixedDecimal
   /// The average entry price.
+  /// For a perpetual it includes the funding so far, and so is the break-even price.
   public let averagePrice: FixedDecimal
 
   package init(instrument: String, quantity: String, averagePrice: String) throws(MalformedField) {

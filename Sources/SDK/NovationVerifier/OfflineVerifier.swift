@@ -139,7 +139,7 @@ private struct ProvenInstrument: Decodable {
     let name: String
     let underlying: String
     let kind: String
-    let expiry: String
+    let expiry: String?
     let strike: String?
     let tick: String
     let lot: String

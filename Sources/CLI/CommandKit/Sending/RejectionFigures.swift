@@ -194,7 +194,7 @@ package struct RejectionFigures {
     let name = InstrumentName.format(order.instrument, underlyings: terms.underlyings)
     let instrument =
       isSealed
-      ? listed?.instruments.first { $0.name == name }
+      ? listed?.contracts.first { $0.name == name }
       : await read(InstrumentReadDocument.self, "instruments", name)?.instrument
     return instrument.map { (order, $0) }
   }

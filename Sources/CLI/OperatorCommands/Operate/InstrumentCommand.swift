@@ -79,19 +79,19 @@ struct InstrumentCommand: AsyncParsableCommand {
     }
 
     private func listed(of symbol: String, in states: String) async throws -> [String] {
-      let path = RequestPath("instruments").with("underlying", symbol).with("kind", "option,future")
+      let path = RequestPath("instruments").with("underlying", symbol)
       let reply = try await signing.submit.socket.api.read(
         InstrumentsDocument.self, at: path.with("state", states), timeout: signing.duration)
-      return reply.instruments.map(\.name)
+      return reply.contracts.map(\.name)
     }
   }
 
   struct Add: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "add", abstract: "List new options or futures.")
+      commandName: "add", abstract: "List new options, futures or perpetuals.")
     @Option(help: "Price step in USD, a multiple of 0.001.") var tick: MoneyArgument
     @Option(help: "Quantity step in contracts.") var lot: QuantityArgument
-    @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instruments: [String]
+    @Argument(help: "Instruments, such as BTC-27MAR26-100000-C, BTC-27MAR26 or BTC-PERP.") var instruments: [String]
     @OptionGroup var signing: RoleSigningOptions
 
     func validate() throws {

@@ -26,7 +26,7 @@ struct OrderHistoryCommand: AsyncParsableCommand {
   @Option(help: "Only this instrument.") var instrument: String?
   @Option(help: "Only these underlyings, such as BTC or BTC,ETH.") var underlying: String?
   @Option(help: "Only this expiry, such as 27MAR26 or 2026-03-27.") var expiry: String?
-  @Option(help: "Only these kinds: call, put, option, future or combo.") var kind: String?
+  @Option(help: "Only these kinds: call, put, option, future, perpetual or combo.") var kind: String?
   @Option(help: "Only orders in this state; may be repeated.") var state: [State] = []
   @Option(help: "Only orders placed on or after this date or time.") var from: DateArgument?
   @Option(help: "Only orders placed up to this time, or through this date.") var to: DateArgument?

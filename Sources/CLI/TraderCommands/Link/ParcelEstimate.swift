@@ -80,6 +80,9 @@ extension [PositionArgument] {
       throw CommandFailure(.usage, "--position has more \(printable(large.instrument)) than an account can hold")
     }
     let moved: [MovedPosition] = try PositionArgument.transfer(self, account: .zero, cash: 0, terms).positions
+    if moved.contains(where: \.instrument.isPerpetual) {
+      throw CommandFailure(.usage, "a link does not carry perpetuals", hint: "move a dated future instead")
+    }
     if let twice: MovedPosition = zip(moved, moved.dropFirst()).first(where: { $0.instrument == $1.instrument })?.0 {
       let name: String = InstrumentName.format(twice.instrument, underlyings: terms.underlyings)
       throw CommandFailure(.usage, "--position names \(name) twice")

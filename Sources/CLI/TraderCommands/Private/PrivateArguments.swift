@@ -82,6 +82,9 @@ extension NetworkTerms {
   /// The series of a term, in the book's order.
   func series(_ names: [String]) throws(CommandFailure) -> [InstrumentID] {
     let series: [InstrumentID] = Set(try names.map(instrument)).sorted()
+    if series.contains(where: \.isPerpetual) {
+      throw CommandFailure(.usage, "a private book does not trade perpetuals", hint: "name a dated future instead")
+    }
     guard series.count <= BookLimits.series,
       series.allSatisfy({ !$0.isCombo && $0.underlying == series[0].underlying && $0.expiry == series[0].expiry })
     else {

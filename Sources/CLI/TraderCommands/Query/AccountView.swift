@@ -117,8 +117,10 @@ enum AccountView {
 
   static func positions(_ positions: [PositionDocument], _ style: Style) -> String {
     guard !positions.isEmpty else { return "no positions\n" }
+    // A perpetual's average price includes its funding.
+    let average = positions.contains { InstrumentName.isPerpetual($0.instrument) } ? "BREAK-EVEN" : "AVERAGE PRICE"
     var table = TextTable([
-      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE PRICE", .money), .init("MARK", .money),
+      .init("POSITION"), .init("QUANTITY", .decimal), .init(average, .money), .init("MARK", .money),
       .init("UNREALISED P&L", .money),
     ])
     for position in positions {

@@ -18,8 +18,8 @@ enum GreeksView {
   static func account(_ document: AccountGreeksDocument, _ style: Style) -> String {
     let list = document.positions
     guard !list.isEmpty else { return "no positions\n" }
-    let byExpiry = document.expiries.map { sums($0, titled: "EXPIRY", style) + "\n" } ?? ""
-    let totals = byExpiry + sums(document.totals, titled: "TOTAL", style)
+    let byExpiry = document.expiries.map { sums($0, titled: "EXPIRY", named: name(ofExpiry:), style) + "\n" } ?? ""
+    let totals = byExpiry + sums(document.totals, titled: "TOTAL", named: \.underlying, style)
     var table = TextTable([.init("POSITION"), .init("QUANTITY", .decimal)] + columns(titles))
     for (greeks, figures) in zip(list, rounded(list.map(ofPosition))) {
       table.add([TextTable.Cell(greeks.instrument), TextTable.Cell(decimal: greeks.quantity)] + figures)
@@ -49,17 +49,20 @@ enum GreeksView {
       + table.render(style: style)
   }
 
-  private static func sums(_ totals: [AccountGreeksDocument.Total], titled title: String, _ style: Style) -> String {
+  private static func sums(
+    _ totals: [AccountGreeksDocument.Total], titled title: String, named name: (AccountGreeksDocument.Total) -> String,
+    _ style: Style
+  ) -> String {
     var table = TextTable([.init(title)] + columns(["DELTA", "DELTA USD", "GAMMA", "VEGA/POINT", "THETA/DAY"]))
     let exact = totals.map { [$0.delta, $0.deltaValue, $0.gamma, $0.vegaPerPoint, $0.thetaPerDay] }
     let rows = rounded(exact.map { $0.map { Double($0) } })
-    for (total, figures) in zip(totals, rows) { table.add([TextTable.Cell(name(of: total))] + figures) }
+    for (total, figures) in zip(totals, rows) { table.add([TextTable.Cell(name(total))] + figures) }
     return table.render(style: style)
   }
 
-  /// Such as `BTC`, or `BTC 27MAR26` for one expiry.
-  private static func name(of total: AccountGreeksDocument.Total) -> String {
-    guard let expiry = total.expiry else { return total.underlying }
+  /// Such as `BTC 27MAR26` or `BTC PERP`.
+  private static func name(ofExpiry total: AccountGreeksDocument.Total) -> String {
+    guard let expiry = total.expiry else { return total.underlying + " PERP" }
     return total.underlying + " " + (ISO8601.parse(expiry).map(ExpiryName.format) ?? expiry)
   }
 

@@ -9,7 +9,7 @@ struct InstrumentFilterOptions: ParsableArguments {
 
   @Option(help: "Only these underlyings, such as BTC or BTC,ETH.") var underlying: String?
   @Option(help: "Only this expiry, such as 27MAR26 or 2026-03-27.") var expiry: String?
-  @Option(help: "Only these kinds: call, put, option, future or combo.") var kind: String?
+  @Option(help: "Only these kinds: call, put, option, future, perpetual or combo.") var kind: String?
   @Option(help: "Only options with this strike.") var strike: String?
   @Option(help: ArgumentHelp("Only options with this strike or a higher one.", valueName: "strike"))
   var minStrike: String?

@@ -16,19 +16,19 @@ struct OptionChain {
 
   /// The expiries of which the node has Greeks.
   static func pricedExpiries(of instruments: [InstrumentDocument]) -> Set<String> {
-    Set(instruments.filter { $0.markPrice != nil && !["settling", "settled"].contains($0.state) }.map(\.expiry))
+    Set(instruments.filter { $0.markPrice != nil && !["settling", "settled"].contains($0.state) }.compactMap(\.expiry))
   }
 
   /// One expiry, or all of them.
   func document(_ underlying: String, expiry wanted: String?) throws -> OptionChainDocument {
-    let options = instruments.filter { $0.underlying == underlying && $0.kind != "future" && $0.state != "settled" }
+    let options = instruments.filter { $0.underlying == underlying && $0.strike != nil && $0.state != "settled" }
     guard let feed = oracle.underlyings.first(where: { $0.name == underlying }) else {
       if let warning = warnings.first { throw CommandFailure(.failed, printable(warning)) }
       throw CommandFailure(
         .failed, "no prices for the underlying \(printable(underlying))",
         hint: "check the name with `novation query oracle`; a new network needs a price feeder")
     }
-    let byExpiry = Dictionary(grouping: options, by: \.expiry)
+    let byExpiry = Dictionary(grouping: options) { $0.expiry ?? "" }
     var expiries = byExpiry.keys.sorted()
     if let wanted, wanted != "ALL" {
       expiries = try Self.expiries(of: byExpiry, on: wanted)

@@ -94,22 +94,34 @@ struct QueryCommand: AsyncParsableCommand {
     func run() async throws {
       if let name {
         let answer = try await query.read(InstrumentReadDocument.self, at: RequestPath("instruments", name))
-        await show([answer.document.instrument], of: answer)
+        let instrument = answer.document.instrument
+        await show([instrument], funding: try await funding(of: instrument), of: answer)
       } else {
         let path = filter.narrow(RequestPath("instruments").with("underlying", symbol))
         let answer = try await query.read(InstrumentsDocument.self, at: path)
-        await show(answer.document.instruments, of: answer)
+        await show(answer.document.contracts, funding: nil, of: answer)
       }
     }
 
+    /// Nil unless it is a perpetual. A proof does not cover it.
+    private func funding(of instrument: InstrumentDocument) async throws -> FundingRateDocument? {
+      guard InstrumentName.isPerpetual(instrument.name), !query.proof.isWanted else { return nil }
+      let rates = try await query.read(FundingRatesDocument.self, at: RequestPath("funding")).document
+      return rates.perpetuals.first { $0.instrument == instrument.name }
+    }
+
     /// With the measures for their underlyings, which a proof does not cover.
-    private func show(_ instruments: [InstrumentDocument], of answer: NodeAnswer<some Decodable>) async {
+    private func show(
+      _ instruments: [InstrumentDocument], funding: FundingRateDocument?, of answer: NodeAnswer<some Decodable>
+    ) async {
       let symbols = Set(instruments.map(\.underlying))
       let all = query.proof.isWanted ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
       let measures = all.filter { symbols.contains($0.underlying) }
       let added = measures.documents.isEmpty ? [:] : ["measures": measures.documents]
-      query.print(answer, json: { $0.merging(added) }) { _, style in
-        MarketView.instruments(instruments, style) + measures.render(style)
+      let rate = funding.map { ["funding": $0] } ?? [:]
+      query.print(answer, json: { $0.merging(added).merging(rate) }) { _, style in
+        let facts = funding.map { "\n" + MarketView.funding($0, style) } ?? ""
+        return MarketView.instruments(instruments, style) + facts + measures.render(style)
       }
     }
   }

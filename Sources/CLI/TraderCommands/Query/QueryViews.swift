@@ -25,9 +25,19 @@ enum MarketView {
         row.tick, row.lot, row.index,
       ]
       let state = TextTable.Cell(row.state, row.state == "open" ? .green : .yellow)
-      table.add([.init(row.name), state] + figures.map { .init(decimal: $0) } + [.init(row.expiry)])
+      table.add([.init(row.name), state] + figures.map { .init(decimal: $0) } + [.init(row.expiry ?? "never")])
     }
     return table.render(style: style)
+  }
+
+  static func funding(_ funding: FundingRateDocument, _ style: Style) -> String {
+    var facts = Facts(showsCents: true)
+    facts.add("funding", FundingText.describe(funding.rate))
+    facts.add("of it carry", FundingText.describe(funding.carry))
+    facts.add("of it premium", FundingText.describe(funding.premium))
+    facts.add("a long has paid", money: HumanText.decimal(funding.total))
+    facts.add("trading ends", funding.endsAt.map(HumanText.time))
+    return facts.render(style: style)
   }
 
   static func combos(_ document: CombosDocument, _ style: Style) -> String {

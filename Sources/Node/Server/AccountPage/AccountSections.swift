@@ -74,10 +74,22 @@ struct AccountSections {
         + PageNumber.greeks(
           delta: greeks.delta, gamma: greeks.gamma, vega: greeks.vegaPerPoint, theta: greeks.thetaPerDay)
     }
-    let titles = ["Contracts", "Average", "Mark", "Unrealised", "Delta", "Gamma", "Vega", "Theta"]
+    let titles = [
+      "Contracts", risk.holdsPerpetual ? "Break-even" : "Average", "Mark", "Unrealised", "Delta", "Gamma", "Vega",
+      "Theta",
+    ]
     return HTML.table(
       [.init(title: "Instrument")] + titles.map(HTML.Column.number), rows,
-      caption: "\(Self.count(rows.count, "position")). The Greeks are those of the whole position.")
+      caption: "\(Self.count(rows.count, "position")). The Greeks are those of the whole position." + funding)
+  }
+
+  /// Sentences for the caption of the positions. Empty without a perpetual.
+  private var funding: String {
+    guard risk.holdsPerpetual else { return "" }
+    let rates = risk.positions.compactMap { position in
+      position.fundingRate.map { " The funding of \(position.instrument) is \(FundingText.describe($0))." }
+    }
+    return " A perpetual's break-even price and P&L include its funding so far." + rates.joined()
   }
 
   private var orders: String {

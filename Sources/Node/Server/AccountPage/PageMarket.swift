@@ -10,7 +10,7 @@ import Synchronization
 final class PageMarket: Sendable {
   /// The contracts of one expiry of one underlying.
   struct Series: Sendable {
-    /// As the expiry's future is called, such as BTC-27MAR26.
+    /// As the expiry's future is called, such as BTC-27MAR26 or BTC-PERP.
     let name: String
     let symbol: String
     let expiry: Timestamp
@@ -32,9 +32,10 @@ final class PageMarket: Sendable {
     series = Dictionary(grouping: listed) { FeedKey($0.id.underlying, $0.expiry) }
       .sorted { ($0.key.underlying, $0.key.expiry) < ($1.key.underlying, $1.key.expiry) }
       .compactMap { key, instruments in
-        guard let symbol = instruments.first?.underlying else { return nil }
+        guard let first = instruments.first else { return nil }
+        let name = key.isPerpetual ? first.name : "\(first.underlying)-\(ExpiryName.format(key.expiry))"
         return Series(
-          name: "\(symbol)-\(ExpiryName.format(key.expiry))", symbol: symbol, expiry: key.expiry,
+          name: name, symbol: first.underlying, expiry: key.expiry,
           instruments: instruments)
       }
   }

@@ -11,7 +11,7 @@ import Survival
 extension AccountRiskDocument {
   /// `now` is the real time, against which the age of the prices counts.
   init(
-    _ valuation: AccountValuation, countdown: ExpiryCountdown?, profit: RealisedProfit?,
+    _ valuation: AccountValuation, fundings: [FundingView], countdown: ExpiryCountdown?, profit: RealisedProfit?,
     outlook: OutlookWorker.Cache.Answer?, underlyings: [UnderlyingTerms], at point: ReadPoint, now: Timestamp
   ) {
     let view = valuation.view
@@ -21,7 +21,8 @@ extension AccountRiskDocument {
       Position(
         instrument: InstrumentName.format(held.instrument, underlyings: underlyings), quantity: lots(held.quantity),
         averagePrice: money(held.averagePrice), markPrice: held.markPrice.map(money),
-        unrealised: valuation.unrealised(held).map(money), greeks: greeksByInstrument[held.instrument].map(Greeks.init))
+        unrealised: valuation.unrealised(held).map(money), greeks: greeksByInstrument[held.instrument].map(Greeks.init),
+        fundingRate: fundings.first { $0.instrument == held.instrument }?.rate.text)
     }
     let unrealised = view.positions.compactMap(valuation.unrealised).reduce(Amount(0)) { $0.saturatingAdding($1) }
     let markets = valuation.underlyings.map { exposure in

@@ -16,6 +16,7 @@ final class AccountRiskRoute: Sendable {
   /// What the visit to the replica's loop brings back.
   private struct Reading: Sendable {
     let valuation: AccountValuation
+    let fundings: [FundingView]
     let standing: AccountStanding
     let countdown: ExpiryCountdown?
     let underlyings: [UnderlyingTerms]
@@ -72,7 +73,8 @@ final class AccountRiskRoute: Sendable {
       defer { allowance?.charge(scanning: Clock.threadTime - began) }
       return body(
         AccountRiskDocument(
-          reading.valuation, countdown: reading.countdown, profit: profit?.isOutdated == false ? profit?.value : nil,
+          reading.valuation, fundings: reading.fundings, countdown: reading.countdown,
+          profit: profit?.isOutdated == false ? profit?.value : nil,
           outlook: outlook, underlyings: reading.underlyings, at: reading.point, now: reading.readAt))
     }
   }
@@ -125,7 +127,8 @@ final class AccountRiskRoute: Sendable {
       }
     }
     return Reading(
-      valuation: valuation, standing: standing, countdown: countdown, underlyings: replica.clearing.terms.underlyings,
+      valuation: valuation, fundings: replica.clearing.fundings(), standing: standing, countdown: countdown,
+      underlyings: replica.clearing.terms.underlyings,
       point: point, readAt: now, lacksTurn: !hasTurn)
   }
 }

@@ -40,7 +40,8 @@ struct AccountStanding: Sendable {
   func hasSameHoldings(as earlier: AccountStanding) -> Bool {
     cash == earlier.cash
       && positions.elementsEqual(earlier.positions) {
-        $0.instrument == $1.instrument && $0.quantity == $1.quantity && $0.averagePrice == $1.averagePrice
+        $0.instrument == $1.instrument && $0.quantity == $1.quantity
+          && Self.bookedPrice(of: $0) == Self.bookedPrice(of: $1)
       }
   }
 
@@ -48,6 +49,11 @@ struct AccountStanding: Sendable {
     hasSameHoldings(as: earlier) && mode == earlier.mode && orders == earlier.orders && nextExpiry == earlier.nextExpiry
       && buffers.elementsEqual(earlier.buffers) { Self.isWithin(Self.bufferDriftMax, $0, of: $1) }
       && indexes.elementsEqual(earlier.indexes) { Self.isWithin(Self.indexDriftMax, Int128($0), of: Int128($1)) }
+  }
+
+  /// A perpetual's average price moves with its funding, and this does not.
+  private static func bookedPrice(of position: PositionView) -> Price {
+    position.averagePrice &- position.fundingTotal.perContract
   }
 
   private static func isWithin(_ driftPpm: Int128, _ value: Int128, of earlier: Int128) -> Bool {

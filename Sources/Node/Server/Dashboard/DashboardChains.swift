@@ -1,4 +1,4 @@
-// The option chains of the dashboard: one collapsible table for each expiry.
+// The option chains of the dashboard: a line for the perpetual, and one collapsible table for each expiry.
 
 import APIModel
 import Clearing
@@ -11,9 +11,10 @@ struct DashboardChains {
   func html(of symbol: String, surfaces: [FeedView]) -> String {
     let listed: [InstrumentView] = data.instruments.filter { $0.underlying == symbol && $0.state != .settled }
     guard !listed.isEmpty else { return HTML.nothing("No instruments are listed.") }
-    var text: String = ""
+    var text: String = listed.first(where: \.id.isPerpetual).map(line(ofPerpetual:)) ?? ""
+    let dated: [InstrumentView] = listed.filter { !$0.id.isPerpetual }
     var shown: Int = 0
-    for (expiry, series) in Dictionary(grouping: listed, by: \.expiry).sorted(by: { $0.key < $1.key }) {
+    for (expiry, series) in Dictionary(grouping: dated, by: \.expiry).sorted(by: { $0.key < $1.key }) {
       guard shown < ExpiryChain.instrumentsMax else { return text + HTML.nothing("Later expiries are not shown.") }
       let surface: FeedView? = surfaces.first { $0.expiry == expiry }
       let chain = ExpiryChain(series, surface: surface, markets: data.markets)
@@ -23,5 +24,10 @@ struct DashboardChains {
       shown += series.count
     }
     return text
+  }
+
+  private func line(ofPerpetual view: InstrumentView) -> String {
+    let facts = ExpiryChain([view], surface: nil, markets: data.markets).facts
+    return "<p><b>\(escaped(view.name))</b> <span class=quiet>\(facts)</span></p>"
   }
 }

@@ -1,5 +1,6 @@
-// The option chain of one expiry, as the dashboard and the account page show it.
+// The option chain of one expiry, as the dashboard and the account page show it. A perpetual is a chain of its own.
 
+import APIModel
 import Clearing
 import Platform
 import Primitives
@@ -12,15 +13,20 @@ struct ExpiryChain {
   private let surface: FeedView?
   /// In the settlement window, its forward is the expected settlement price, and that of `surface` is not.
   private let market: ExpiryMarket?
+  private let fundingRate: FundingRate?
 
   init(_ series: [InstrumentView], surface: FeedView?, markets: ExpiryMarkets) {
     self.series = series
     self.surface = surface
     market = series.first.flatMap(markets.market)
+    fundingRate = series.first.flatMap(markets.fundingRate)
   }
 
   /// The state of the surface, the forward and the future, as one line of HTML.
   var facts: String {
+    if let fundingRate, let perpetual = series.first {
+      return "\(summary(ofFuture: perpetual)), funding \(FundingText.describe(ppb: fundingRate.totalPpb))"
+    }
     let facts: [String?] = [
       surface.flatMap { $0.origin.isCarried ? "<b class=warn>\($0.origin.rawValue) surface</b>" : nil },
       market.map { "forward \(HTML.usd($0.forward))" }, series.first { !$0.kind.isOption }.map(summary(ofFuture:)),
@@ -29,7 +35,7 @@ struct ExpiryChain {
   }
 
   private func summary(ofFuture view: InstrumentView) -> String {
-    "future \(price(view.bestBid)) / \(price(view.bestAsk)), mark \(price(view.markPrice)), "
+    "\(view.id.isPerpetual ? "perpetual" : "future") \(price(view.bestBid)) / \(price(view.bestAsk)), mark \(price(view.markPrice)), "
       + "open interest \(HTML.contracts(view.openInterest))"
   }
 

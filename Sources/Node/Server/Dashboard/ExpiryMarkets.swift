@@ -5,9 +5,16 @@ import Primitives
 
 struct ExpiryMarkets: Sendable {
   private var sources: [FeedKey: MarkSource] = [:]
+  private let fundings: [FundingView]
 
   init(_ clearing: borrowing ClearingHouse) {
+    fundings = clearing.fundings()
     for group in clearing.market.portfolios.marks.groups { sources[group.key] = group.source }
+  }
+
+  /// Nil unless the contract is a perpetual.
+  func fundingRate(of contract: InstrumentView) -> FundingRate? {
+    fundings.first { $0.instrument == contract.id }?.rate
   }
 
   /// Nil for an expiry without prices.

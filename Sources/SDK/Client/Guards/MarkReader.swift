@@ -51,7 +51,7 @@ final class MarkReader: Sendable {
       list.noteAll(combos.map(MarketMemory.Listing.init))
     } else {
       let contracts =
-        try await read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout)?.instruments ?? []
+        try await read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout)?.contracts ?? []
       list.noteAll(contracts.map(MarketMemory.Listing.init))
     }
     remember { if isCombos { $0.combos = list } else { $0.contracts = list } }

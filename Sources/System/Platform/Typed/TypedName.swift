@@ -20,6 +20,7 @@ public enum TypedName {
     if parts.count == 2, parts[0] == "COMBO", let number: UInt32 = UInt32(parts[1]) {
       return "\(symbol)-COMBO-\(number)"
     }
+    if parts == ["PERP"] || parts == ["PERPETUAL"] { return "\(symbol)-PERP" }
     var option: String = ""
     if parts.count >= 3, let kind: String = ["C": "C", "CALL": "C", "P": "P", "PUT": "P"][parts[parts.count - 1]] {
       parts.removeLast()

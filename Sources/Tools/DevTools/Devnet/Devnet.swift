@@ -402,7 +402,7 @@ public struct Devnet: Sendable {
     guard let reply = try? await client.send(.get("/v1/instruments?consistency=local"), timeout: .seconds(2)),
       let document = JSONText.parse(InstrumentsDocument.self, reply.body)
     else { return false }
-    return document.instruments.allSatisfy { $0.markPrice != nil || $0.state == "settled" }
+    return document.contracts.allSatisfy { $0.markPrice != nil || $0.state == "settled" }
   }
 
   /// Waits until every node serves and has seen the chain advance, the group key has certified a block, and the first prices are there.

@@ -34,25 +34,33 @@ struct OrderFlow: Sendable {
 
   // MARK: Markets
 
-  /// All markets of the snapshot, options as recorded, futures a little around their price.
+  /// All markets of the snapshot, options as recorded, futures a little around their price. A perpetual that the
+  /// network lists is quoted around the index.
   func markets() -> [Market] {
     var markets: [Market] = []
     for expiry in snapshot.expiries where expiry.expiry > now {
       if let id = instruments.future(expiry) {
-        let half = expiry.forward * 0.000_2
-        add(id, expiry, bid: expiry.forward - half, ask: expiry.forward + half, moneyness: 1, to: &markets)
+        add(future: id, of: expiry.underlying, around: expiry.forward, to: &markets)
       }
       for option in expiry.options {
         guard let id = instruments.option(expiry, option) else { continue }
         let moneyness = Double(option.strike) / 1e6 / expiry.forward
-        add(id, expiry, bid: option.bid, ask: option.ask, moneyness: moneyness, to: &markets)
+        add(id, of: expiry.underlying, bid: option.bid, ask: option.ask, moneyness: moneyness, to: &markets)
       }
+    }
+    for (place, (underlying, index)) in zip(instruments.underlyings, snapshot.index).enumerated() {
+      if let index { add(future: InstrumentID(perpetualOf: underlying), of: place, around: index, to: &markets) }
     }
     return markets
   }
 
+  private func add(future id: InstrumentID, of underlying: Int, around price: Double, to markets: inout [Market]) {
+    let half = price * 0.000_2
+    add(id, of: underlying, bid: price - half, ask: price + half, moneyness: 1, to: &markets)
+  }
+
   private func add(
-    _ id: InstrumentID, _ expiry: RecordedExpiry, bid: Double?, ask: Double?, moneyness: Double,
+    _ id: InstrumentID, of underlying: Int, bid: Double?, ask: Double?, moneyness: Double,
     to markets: inout [Market]
   ) {
     guard let (tick, lot) = instruments.steps[id] else { return }
@@ -62,7 +70,7 @@ struct OrderFlow: Sendable {
     guard low != nil || high != nil else { return }
     markets.append(
       Market(
-        id: id, underlying: expiry.underlying, bid: low, ask: high, tick: tick, lot: lot, moneyness: moneyness))
+        id: id, underlying: underlying, bid: low, ask: high, tick: tick, lot: lot, moneyness: moneyness))
   }
 
   // MARK: Makers
@@ -112,7 +120,7 @@ struct OrderFlow: Sendable {
     var random = SeededRandom(seed: seed).stream(UInt64(100 + taker))
     let candidates = markets().filter { market in
       market.bid != nil && market.ask != nil && Self.takerRange.contains(market.moneyness)
-        && market.id.expiry < snapshot.time + Self.takerHorizon
+        && (market.id.isPerpetual || market.id.expiry < snapshot.time + Self.takerHorizon)
     }
     guard !candidates.isEmpty else { return [] }
     var actions: [Action] = []

@@ -39,7 +39,7 @@ public struct ReplayInstruments: Sendable {
 
   /// Takes note of what a node lists already.
   mutating func note(_ document: InstrumentsDocument) {
-    for entry in document.instruments {
+    for entry in document.contracts {
       guard let id = InstrumentName.parse(entry.name, underlyings: terms),
         let tick = Decimal.parse(entry.tick, scale: Decimal.moneyScale),
         let lot = Decimal.parse(entry.lot, scale: Decimal.quantityScale), tick > 0, lot > 0

@@ -118,7 +118,7 @@ extension ReplaySession {
 
 extension ReplaySession.OpenInterest {
   init(_ document: InstrumentsDocument) {
-    for entry in document.instruments {
+    for entry in document.contracts {
       let lots = Decimal.parse(entry.openInterest, scale: Decimal.quantityScale) ?? 0
       if entry.strike == nil { futures += lots } else { options += lots }
     }

@@ -68,7 +68,7 @@ struct AccountScreen {
     let summary = RiskSummary(risk: risk, underlyings: underlyings, style: style)
     var lines = [heading(style)] + stall(style) + summary.warnings + summary.balances
     lines += gap + summary.levels(isShort: underlyings.count > 1 && gap.isEmpty)
-    lines += summary.afterExpiry + summary.scenarios
+    lines += summary.afterExpiry + summary.scenarios + summary.funding
     if !underlyings.isEmpty { lines += gap + summary.greeks }
     if risk.positions.isEmpty {
       lines += gap + [risk.orders.isEmpty && risk.triggers.isEmpty ? "no positions or open orders" : "no positions"]

@@ -25,12 +25,13 @@ enum RiskLists {
       ]
       return own + greeks
     }
+    let average = risk.holdsPerpetual ? "BREAK-EVEN" : "AVERAGE"
     let columns: [TextTable.Column] = [
-      .init("WHOLE POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE", .money), .init("MARK", .money),
+      .init("WHOLE POSITION"), .init("QUANTITY", .decimal), .init(average, .money), .init("MARK", .money),
       .init("P&L", .money), .init("DELTA", .decimal), .init("GAMMA", .decimal), .init("VEGA", .decimal),
       .init("THETA", .decimal),
     ]
-    return CompactTable(columns, rows, dispensable: ["AVERAGE", "GAMMA", "MARK", "THETA", "VEGA"], style)
+    return CompactTable(columns, rows, dispensable: [average, "GAMMA", "MARK", "THETA", "VEGA"], style)
   }
 
   /// At most `limit` rows. Stops come first, because a market maker's quotes would hide them.

@@ -115,6 +115,16 @@ struct RiskSummary {
     return flowed([title, figure("equity", after.equity)] + deltas.map(figure))
   }
 
+  /// The rate of each perpetual that the account holds.
+  var funding: [String] {
+    let rates = risk.positions.compactMap { position in
+      position.fundingRate.map {
+        style(.dim, "funding of \(printable(position.instrument)):") + " " + FundingText.describe($0)
+      }
+    }
+    return flowed(rates)
+  }
+
   /// The loss is left out where it would take a line of its own.
   var scenarios: [String] {
     underlyings.compactMap(\.outlook?.scenario).map { scenario in
