@@ -372,6 +372,45 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/accounts/{id}/funding:
+    get:
+      operationId: listAccountFunding
+      x-listeners: [socket, readOnly, trading]
+      tags: [reads]
+      summary: "An account's funding in each hour"
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. since and until select whole hours of block time. But if the account had a fill in the first hour, at or before since, that hour counts from the last such fill."
+      parameters:
+        - $ref: "#/components/parameters/AccountId"
+        - name: instrument
+          in: query
+          required: false
+          description: "Only this perpetual."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/Since"
+        - $ref: "#/components/parameters/Until"
+        - $ref: "#/components/parameters/PageLimit"
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The newest payments of the range."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccountFunding"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/accounts/{id}/greeks:
     get:
       operationId: getAccountGreeks
@@ -520,6 +559,39 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/InstrumentRead"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/instruments/{name}/funding:
+    get:
+      operationId: listFundingHours
+      x-listeners: [socket, readOnly, trading]
+      tags: [reads]
+      summary: "A perpetual's funding in each hour"
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. since and until select whole hours of block time. Any other instrument gets 400."
+      parameters:
+        - $ref: "#/components/parameters/InstrumentName"
+        - $ref: "#/components/parameters/Since"
+        - $ref: "#/components/parameters/Until"
+        - $ref: "#/components/parameters/PageLimit"
+        - $ref: "#/components/parameters/PageCursor"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "The newest hours of the range."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FundingHistory"
         "400":
           $ref: "#/components/responses/Malformed"
         "404":
@@ -712,7 +784,7 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Candles of an instrument's trades, or of an underlying's index price"
-      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. Intervals are in block time and aligned to midnight UTC. One without a trade or price has no candle. since and until select whole candles."
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. Intervals are in block time and aligned to midnight UTC. One without a trade or price has no candle. since and until select whole candles. An underlying's candles are also those of its perpetual's mark."
       parameters:
         - $ref: "#/components/parameters/MarketName"
         - name: interval
@@ -780,7 +852,7 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Past settlement prices of an underlying, or of an instrument's expiry"
-      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. since and until select by expiry."
+      description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. since and until select by expiry. A perpetual's endings are listed only under its own name."
       parameters:
         - $ref: "#/components/parameters/MarketName"
         - $ref: "#/components/parameters/Since"
@@ -2785,12 +2857,35 @@ components:
           description: "After the fill; negative if short."
           $ref: "#/components/schemas/Decimal"
         realised:
-          description: "Before fees."
+          description: "Before fees. For a perpetual it includes the funding of the closed contracts."
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
         time:
           $ref: "#/components/schemas/Time"
+    AccountFunding:
+      description: "It includes every block up to height, and may include later ones."
+      type: object
+      required: [account, payments, next, coverage, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        payments:
+          description: "Newest first. An amount of zero is left out."
+          type: array
+          items:
+            $ref: "#/components/schemas/FundingPayment"
+        next:
+          description: "The cursor of the next, older page; null on the last. A page can be short or empty and still have one."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
     AccountGap:
       description: "What an account would owe after a fall or a rise of up to a third, and what all accounts have left of the allowance."
       type: object
@@ -2940,7 +3035,7 @@ components:
           items:
             $ref: "#/components/schemas/RiskLevel"
         nextExpiry:
-          description: "Absent if the account has no position."
+          description: "Absent if the account has no position that expires."
           $ref: "#/components/schemas/RiskNextExpiry"
         unrealised:
           description: "The sum over the positions that have a mark."
@@ -3911,6 +4006,62 @@ components:
           $ref: "#/components/schemas/Decimal"
         height:
           type: integer
+    FundingHistory:
+      description: "It includes every block up to height, and may include later ones."
+      type: object
+      required: [instrument, hours, next, coverage, height, stateRoot, consistency]
+      properties:
+        instrument:
+          type: string
+        hours:
+          description: "Newest first. An hour in which the total never changed is left out."
+          type: array
+          items:
+            $ref: "#/components/schemas/FundingHour"
+        next:
+          description: "The cursor of the next, older page; null on the last."
+          type: [string, "null"]
+        coverage:
+          $ref: "#/components/schemas/Coverage"
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          $ref: "#/components/schemas/Consistency"
+    FundingHour:
+      description: "A perpetual's funding in one hour of block time. The running hour has what it has so far."
+      type: object
+      required: [time, total, amount, markPrice, rate]
+      properties:
+        time:
+          description: "The start of the hour."
+          $ref: "#/components/schemas/Time"
+        total:
+          description: "What one long contract had paid since the listing, at the end of the hour."
+          $ref: "#/components/schemas/Decimal"
+        amount:
+          description: "What one long contract paid in the hour, in USD; negative if it received."
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          description: "The mark at the hour's last change of the total."
+          $ref: "#/components/schemas/Decimal"
+        rate:
+          description: "The amount as a fraction of that mark. It is for this hour, not for eight."
+          $ref: "#/components/schemas/Decimal"
+    FundingPayment:
+      description: "An account's funding in one perpetual and one hour of block time. The running hour has what it has so far."
+      type: object
+      required: [time, instrument, amount]
+      properties:
+        time:
+          description: "The start of the hour."
+          $ref: "#/components/schemas/Time"
+        instrument:
+          type: string
+        amount:
+          description: "What the account received, in USD; negative if it paid. It becomes cash when the position closes."
+          $ref: "#/components/schemas/Decimal"
     FundingRate:
       description: "The rates are those of the last period that has ended. Each is a fraction of the index for eight hours, and longs pay a positive one."
       type: object
@@ -5960,7 +6111,7 @@ components:
         quantity:
           $ref: "#/components/schemas/Decimal"
         averagePrice:
-          description: "Null, like the mark, for a closed position."
+          description: "Without funding. Null, like the mark, for a closed position."
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
@@ -5969,14 +6120,18 @@ components:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         realised:
-          description: "Before fees."
+          description: "Before fees and funding."
           $ref: "#/components/schemas/Decimal"
         unrealised:
+          description: "Without funding."
+          $ref: "#/components/schemas/Decimal"
+        funding:
+          description: "Only for a perpetual: what it has received, whether or not that is cash yet; negative if it paid."
           $ref: "#/components/schemas/Decimal"
         fees:
           $ref: "#/components/schemas/Decimal"
         net:
-          description: "Realised plus unrealised, less fees."
+          description: "Realised plus unrealised plus funding, less fees."
           $ref: "#/components/schemas/Decimal"
         opening:
           description: "Only for a period, like `closing`."
@@ -6374,7 +6529,7 @@ components:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         value:
-          description: "What it adds to the equity: an option's worth at the mark, or a future's unpaid gain."
+          description: "What it adds to the equity: an option's worth at the mark, or a future's unpaid gain with its funding."
           $ref: "#/components/schemas/Decimal"
     ProfitPeriod:
       type: object
@@ -6390,9 +6545,13 @@ components:
       required: [realised, unrealised, fees, liquidation, net]
       properties:
         realised:
-          description: "Before fees."
+          description: "Before fees and funding."
           $ref: "#/components/schemas/Decimal"
         unrealised:
+          description: "Without funding."
+          $ref: "#/components/schemas/Decimal"
+        funding:
+          description: "What perpetuals have received, whether or not it is cash yet; negative if they paid. Release 0.6.0 omits it."
           $ref: "#/components/schemas/Decimal"
         fees:
           $ref: "#/components/schemas/Decimal"
@@ -6400,7 +6559,7 @@ components:
           description: "Liquidation fees and rewards, and losses from defaults and slashing; negative for a loss."
           $ref: "#/components/schemas/Decimal"
         net:
-          description: "Realised plus unrealised plus liquidation, less fees."
+          description: "Realised plus unrealised plus funding plus liquidation, less fees."
           $ref: "#/components/schemas/Decimal"
     Proof:
       description: "A record with its path in the state tree and the certificate of the root: enough to check it without the node."
@@ -7154,7 +7313,7 @@ components:
           items:
             $ref: "#/components/schemas/RiskPoint"
         expiry:
-          description: "The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if there are only orders."
+          description: "The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if no position expires."
           type: [string, "null"]
         atExpiry:
           description: "The value at that expiry, if the index goes to each price and stays there."
@@ -7202,12 +7361,16 @@ components:
           oneOf:
             - $ref: "#/components/schemas/PositionGreeks"
             - type: "null"
+        fundingRate:
+          description: "Only for a perpetual: its rate in `/v1/funding`."
+          $ref: "#/components/schemas/Decimal"
     RiskProfit:
       description: "The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index."
       type: object
       required: [realised, fees, liquidation, net, since]
       properties:
         realised:
+          description: "With the funding of closed contracts."
           $ref: "#/components/schemas/Decimal"
         fees:
           $ref: "#/components/schemas/Decimal"
@@ -7539,6 +7702,7 @@ components:
       required: [expiry, price, positions, height, time]
       properties:
         expiry:
+          description: "For a perpetual, the time at which it was settled."
           $ref: "#/components/schemas/Time"
         price:
           description: "Of the underlying."

@@ -15,6 +15,7 @@ public struct AccountHistory {
   private var finder: TransactionFinder
   private var orders: OrderTracker
   private var profits: ProfitTracker
+  private var funding: FundingTracker
   private var journal: ProfitJournal
   private var changedOrders: [OrderID: (entry: OrderEntry, isSaved: Bool)] = [:]
   private var changes: [HistoryChange] = []
@@ -34,6 +35,7 @@ public struct AccountHistory {
     }
     self.init(store, header, open: open)
     lookups = try reader.record(HistoryKeys.lookups) ?? .missing
+    funding = FundingTracker(stored: try reader.record(HistoryKeys.fundingTotals) ?? FundingTotals(), saved: reader)
     journal = ProfitJournal(
       continuing: try reader.record(HistoryKeys.journalCoverage), at: coverage.height, saved: reader)
     if let saved: SavedMarketCoverage = try reader.record(HistoryKeys.market) {
@@ -50,6 +52,7 @@ public struct AccountHistory {
     self.init(store, HistoryHeader(chain: chain, coverage: coverage, held: held), open: seed.orders)
     changedOrders = seed.orders.mapValues { ($0, false) }
     changes = Self.changes(seed.positions, seed.accounts)
+    funding.begin(with: seed)
     try save()
   }
 
@@ -58,6 +61,7 @@ public struct AccountHistory {
     finder = TransactionFinder(held: header.held)
     orders = OrderTracker(open: open)
     profits = ProfitTracker(saved: reader)
+    funding = FundingTracker(stored: FundingTotals(), saved: reader)
     journal = ProfitJournal(continuing: nil, at: header.coverage.height, saved: reader)
     market = MarketTracker(MarketCoverage(), saved: reader)
   }
@@ -70,7 +74,7 @@ public struct AccountHistory {
   /// About how many records the next save would write.
   public var unsavedCount: Int {
     changes.count + changedOrders.count + profits.positions.count + profits.accounts.count + journal.unsavedCount
-      + market.unsavedCount
+      + funding.unsavedCount + market.unsavedCount
   }
 
   /// All that an open order has filled. Nil for one from before the history's start, whose record may have lost fills.
@@ -84,7 +88,7 @@ public struct AccountHistory {
     invariant(block.height == coverage.height + 1, "blocks must be applied in order")
     var updates: [AccountID: AccountUpdate] = [:]
     orders.read(block, transactions: finder.transactions(of: block))
-    for (account, fill) in try profits.read(block.events, orders: orders) {
+    for (account, fill) in try profits.read(block, orders: orders, funding: &funding) {
       updates[account, default: AccountUpdate()].fills.append(fill)
     }
     try journal.add(block, replacing: profits.replaced, by: profits.positions)
@@ -137,6 +141,7 @@ public struct AccountHistory {
     let header: HistoryHeader = HistoryHeader(chain: chain, coverage: coverage, held: finder.held)
     changes.append((HistoryKeys.header, header.wireBytes))
     changes.append((HistoryKeys.lookups, lookups.wireBytes))
+    changes += try funding.takeChanges()
     changes += journal.takeChanges()
     changes += try market.takeChanges()
     try reader.store.write(changes)
@@ -144,7 +149,7 @@ public struct AccountHistory {
   }
 
   /// Saves, and forgets the updates below `height` with the orders that they closed, the trades and the journal. It stops after
-  /// the block in which it has removed `limit` records of a kind. P&L, open orders, candles and settlement prices stay.
+  /// the block in which it has removed `limit` records of a kind. P&L, funding, open orders, candles and settlement prices stay.
   public mutating func prune(below height: Height, limit: Int) throws(StoreError) {
     if unsavedCount > 0 { try save() }
     let end: Height = min(height, coverage.height + 1)
@@ -164,6 +169,7 @@ public struct AccountHistory {
       coverage.first = block + 1
     }
     try journal.prune(below: height, limit: limit)
+    try funding.prune(below: height, limit: limit)
     try market.prune(below: height, limit: limit)
     try save()
   }

@@ -37,7 +37,7 @@ public struct Fill: Hashable, Sendable {
   public var combo: InstrumentID?
   /// The position afterwards.
   public var position: Quantity = 0
-  /// Before fees.
+  /// Before fees. For a perpetual it includes the funding of the closed lots, as the cash that the engine pays does.
   public var realised: Amount = 0
 }
 

@@ -12,6 +12,7 @@ public struct HistorySeed {
   private(set) var orders: [OrderID: OrderEntry] = [:]
   private(set) var positions: [PositionKey: PositionProfit] = [:]
   private(set) var accounts: [AccountID: AccountProfit] = [:]
+  private(set) var fundingTotals: FundingTotals = FundingTotals()
 
   /// A new market, whose first block is 1.
   public init(genesis: MarketGenesis) {
@@ -32,6 +33,11 @@ public struct HistorySeed {
       return failure == nil
     }
     if let failure { throw failure }
+    // A state does not tell earlier funding from the price, so a perpetual begins at its break-even price.
+    for key in positions.keys.filter(\.instrument.isPerpetual) {
+      let total = fundingTotals[key.instrument]
+      positions[key]?.beginFunding(at: total)
+    }
   }
 
   private mutating func read(
@@ -50,6 +56,8 @@ public struct HistorySeed {
       let cash: Amount = try decode(AccountRecord.self, value).cash
       accounts[try decode(AccountKey.self, key).id] = AccountProfit(opening: cash)
     case ClearingTable.positions: add(try decode(PositionKey.self, key), try decode(PositionRecord.self, value))
+    case ClearingTable.funding:
+      fundingTotals[try decode(InstrumentID.self, key)] = try decode(FundingRecord.self, value).total
     case ClearingTable.orders: add(try decode(OrderKey.self, key).id, try decode(OrderRecord.self, value))
     case ClearingTable.triggers: add(try decode(OrderKey.self, key).id, try decode(TriggerRecord.self, value))
     case ClearingTable.links:

@@ -29,6 +29,19 @@ extension HistoryStore {
     }
   }
 
+  /// One page of the records under `prefix`, newest first, and the start of the next.
+  func records<Record: WireDecodable>(_ prefix: [UInt8], _ page: HistoryPage) throws(StoreError) -> (
+    found: [Record], next: HistoryCursor?
+  ) {
+    var found: [Record] = []
+    var next: HistoryCursor?
+    try scan(prefix, page) { (place, value) throws(StoreError) in
+      if found.count < page.limit { found.append(try HistoryReader.decode(value)) } else { next = place }
+      return next == nil
+    }
+    return (found, next)
+  }
+
   /// For pruning: the keys that each block below `height` has listed under `prefix`, oldest first, until `body` returns false.
   func scanKeyLists(
     _ prefix: [UInt8], below height: Height, keyBytes: Int, _ body: (_ block: Height, _ keys: [[UInt8]]) -> Bool
@@ -96,6 +109,12 @@ extension HistoryHeader: WireCodable {
 }
 
 enum HistoryKeys {
+  /// The market's history and the accounts' can begin at different blocks, so each sums the hours of funding by itself.
+  enum FundingSeries: UInt8 {
+    case market = 16
+    case accounts = 17
+  }
+
   static let header: [UInt8] = [0]
   static let openOrders: [UInt8] = [1]
   static let blocks: [UInt8] = [2]
@@ -105,10 +124,13 @@ enum HistoryKeys {
   static let market: [UInt8] = [10]
   static let tradeBlocks: [UInt8] = [11]
   static let tradeKeyBytes: Int = 25
-  // A file of release 0.6.0 lacks the keys from 20 on.
+  // A file of release 0.6.0 lacks the keys from 16 on.
+  static let fundingTotals: [UInt8] = [18]
   static let journalCoverage: [UInt8] = [20]
   static let journalBlocks: [UInt8] = [21]
   static let journalKeyBytes: Int = 49
+  static let noteBlocks: [UInt8] = [26]
+  static let noteKeyBytes: Int = 50
 
   static func openOrder(_ id: OrderID) -> [UInt8] { openOrders + bytes(id) }
   /// The accounts that have an update in a block.
@@ -122,11 +144,23 @@ enum HistoryKeys {
   static func orderLookup(_ id: OrderID) -> [UInt8] { [8] + bytes(id) }
   /// The keys of a block's trades, for pruning.
   static func tradeBlock(_ height: Height) -> [UInt8] { tradeBlocks + bytes(height) }
+  /// The keys of a block's notes of funding, for pruning.
+  static func noteBlock(_ height: Height) -> [UInt8] { noteBlocks + bytes(height) }
 
   // These prefixes, like `orders(of:)`, are followed by a `HistoryCursor`.
   static func orders(of account: AccountID, client: UInt64) -> [UInt8] { [9] + account.bytes + bytes(client) }
   static func trades(of instrument: InstrumentID) -> [UInt8] { [12] + bytes(instrument.raw) }
   static func settlements(of underlying: UnderlyingID) -> [UInt8] { [13, underlying] }
+  static func fundingHours(of id: InstrumentID, in series: FundingSeries) -> [UInt8] {
+    [series.rawValue, id.underlying]
+  }
+  static func heldHours(of account: AccountID, in id: InstrumentID) -> [UInt8] {
+    [19] + account.bytes + [id.underlying]
+  }
+  static func endings(ofPerpetualOn underlying: UnderlyingID) -> [UInt8] { [24, underlying] }
+  static func fundingNotes(of account: AccountID, in id: InstrumentID) -> [UInt8] {
+    [25] + account.bytes + [id.underlying]
+  }
 
   static func candles(of series: PriceSeries, _ interval: CandleInterval) -> [UInt8] {
     switch series {

@@ -14,7 +14,7 @@ public struct MarketReader: Sendable {
   public func trades(of instrument: InstrumentID, _ page: HistoryPage) throws(StoreError) -> (
     trades: [TradeView], next: HistoryCursor?
   ) {
-    let (found, next): ([SavedTrade], HistoryCursor?) = try records(HistoryKeys.trades(of: instrument), page)
+    let (found, next): ([SavedTrade], HistoryCursor?) = try store.records(HistoryKeys.trades(of: instrument), page)
     return (found.map(\.view), next)
   }
 
@@ -22,7 +22,28 @@ public struct MarketReader: Sendable {
   public func settlements(of underlying: UnderlyingID, _ page: HistoryPage) throws(StoreError) -> (
     settlements: [SettlementPrice], next: HistoryCursor?
   ) {
-    let (found, next): ([SettlementPrice], HistoryCursor?) = try records(HistoryKeys.settlements(of: underlying), page)
+    let (found, next): ([SettlementPrice], HistoryCursor?) = try store.records(
+      HistoryKeys.settlements(of: underlying), page)
+    return (found, next)
+  }
+
+  /// The prices at which a perpetual was ended, latest first. Each has the time of its block as its expiry.
+  public func endings(of perpetual: InstrumentID, _ page: HistoryPage) throws(StoreError) -> (
+    settlements: [SettlementPrice], next: HistoryCursor?
+  ) {
+    let prefix = HistoryKeys.endings(ofPerpetualOn: perpetual.underlying)
+    let (found, next): ([SettlementPrice], HistoryCursor?) = try store.records(prefix, page)
+    return (found, next)
+  }
+
+  /// The hours that overlap the range, newest first (HISTORY-8).
+  public func funding(of perpetual: InstrumentID, _ page: HistoryPage) throws(StoreError) -> (
+    hours: [FundingHour], next: HistoryCursor?
+  ) {
+    var whole = page
+    whole.since = CandleInterval.hour.start(of: page.since)
+    let prefix = HistoryKeys.fundingHours(of: perpetual, in: .market)
+    let (found, next): ([FundingHour], HistoryCursor?) = try store.records(prefix, whole)
     return (found, next)
   }
 
@@ -57,7 +78,8 @@ public struct MarketReader: Sendable {
     for (interval, since, until) in [(CandleInterval.hour, firstHour, Timestamp.max), (.minute, from, firstHour - 1)] {
       var range = HistoryPage(limit: 60)
       (range.since, range.until) = (since, until)
-      let parts: [Candle] = since <= until ? try records(HistoryKeys.candles(of: series, interval), range).found : []
+      let parts: [Candle] =
+        since <= until ? try store.records(HistoryKeys.candles(of: series, interval), range).found : []
       for part in parts { day = day?.following(part, from: from) ?? part.following(nil, from: from) }
     }
     return (from, day, try lastPrice(of: series))
@@ -65,20 +87,8 @@ public struct MarketReader: Sendable {
 
   /// Nil if the series has never had one.
   public func lastPrice(of series: PriceSeries) throws(StoreError) -> Price? {
-    let latest: [Candle] = try records(HistoryKeys.candles(of: series, .hour), HistoryPage(limit: 1)).found
+    let latest: [Candle] = try store.records(HistoryKeys.candles(of: series, .hour), HistoryPage(limit: 1)).found
     return latest.first?.close
-  }
-
-  private func records<Record: WireDecodable>(_ prefix: [UInt8], _ page: HistoryPage) throws(StoreError) -> (
-    found: [Record], next: HistoryCursor?
-  ) {
-    var found: [Record] = []
-    var next: HistoryCursor?
-    try scan(prefix, page) { (place, record: Record) in
-      if found.count < page.limit { found.append(record) } else { next = place }
-      return next == nil
-    }
-    return (found, next)
   }
 
   private func scan<Record: WireDecodable>(

@@ -1,5 +1,5 @@
-// Collects trades, candles and settlement prices from events (HISTORY-5). It has a height of its own, because it can start earlier
-// than the accounts' history, or be added to a file that lacks it.
+// Collects trades, candles, settlement prices and funding from events (HISTORY-5). It has a height of its own, because it can start
+// earlier than the accounts' history, or be added to a file that lacks it.
 
 import ClearingModel
 import Ledger
@@ -30,12 +30,16 @@ struct MarketTracker {
   private var changes: [HistoryChange] = []
   /// What each series has added since the last save, ascending.
   private var minutes: [PriceSeries: [Candle]] = [:]
+  private var funding: FundingHours
 
-  init(_ coverage: MarketCoverage, saved: HistoryReader) { (self.coverage, self.saved) = (coverage, saved) }
+  init(_ coverage: MarketCoverage, saved: HistoryReader) {
+    (self.coverage, self.saved) = (coverage, saved)
+    funding = FundingHours(.market, saved: saved)
+  }
 
   /// Without candles, of which even an idle chain changes some every second.
   var unsavedCount: Int { changes.count }
-  var hasUnsaved: Bool { !changes.isEmpty || !minutes.isEmpty }
+  var hasUnsaved: Bool { !changes.isEmpty || !minutes.isEmpty || funding.unsavedCount > 0 }
 
   mutating func read(_ events: [Event], time: Timestamp) {
     let height = coverage.height + 1
@@ -45,6 +49,12 @@ struct MarketTracker {
     for event in events {
       switch event.kind {
       case .price(let underlying, 0, _, let price): add(Candle(price, at: time), to: .index(underlying))
+      case .funding(let event): funding.add(event, at: time)
+      // A perpetual has no expiry to be listed under, and can be ended more than once.
+      case .expirySettled(let underlying, InstrumentID.perpetualExpiry, let price, _, let positions):
+        let record = SettlementPrice(expiry: time, price: price, positions: positions, height: height, time: time)
+        let key = HistoryKeys.endings(ofPerpetualOn: underlying) + HistoryCursor(time, height).key
+        changes.append((key, record.wireBytes))
       case .expirySettled(let underlying, let expiry, let price, _, let positions):
         let record = SettlementPrice(expiry: expiry, price: price, positions: positions, height: height, time: time)
         changes.append((HistoryKeys.settlements(of: underlying) + HistoryCursor(expiry, 0).key, record.wireBytes))
@@ -81,6 +91,7 @@ struct MarketTracker {
   /// The caller must write them before it calls this again.
   mutating func takeChanges() throws(StoreError) -> [HistoryChange] {
     var taken = changes + [(HistoryKeys.market, SavedMarketCoverage(coverage).wireBytes)]
+    taken += try funding.takeChanges()
     for (series, added) in minutes {
       var hours: [Candle] = []
       for minute in added { Self.add(minute, to: &hours, .hour) }

@@ -1,6 +1,6 @@
 // HISTORY-7: the P&L of a period, as the difference between an account's books at its two ends.
 //
-// Equity is the sum of the lines of `AccountProfit` and the unrealised P&L (HISTORY-2). So, without any rounding:
+// Equity is the sum of the lines of `AccountProfit`, the unrealised P&L and the unsettled funding (HISTORY-2). So, without any rounding:
 //
 //     closing equity - opening equity - deposits - transfers - collateral = total.net
 
@@ -9,22 +9,25 @@ public import Primitives
 
 /// The parts of a profit, of one instrument or of a whole account.
 public struct ProfitParts: Hashable, Sendable {
-  /// Before fees.
+  /// Before fees and funding.
   public var realised: Amount
   /// For a period, its change.
   public var unrealised: Amount
+  /// What perpetuals have received, whether or not it is cash yet; negative if they paid.
+  public var funding: Amount
   public var fees: Amount
   /// Zero for an instrument.
   public var liquidation: Amount
 
-  public init(realised: Amount, unrealised: Amount, fees: Amount, liquidation: Amount = 0) {
+  public init(realised: Amount, unrealised: Amount, funding: Amount, fees: Amount, liquidation: Amount = 0) {
     self.realised = realised
     self.unrealised = unrealised
+    self.funding = funding
     self.fees = fees
     self.liquidation = liquidation
   }
 
-  public var net: Amount { realised &+ unrealised &- fees &+ liquidation }
+  public var net: Amount { realised &+ unrealised &+ funding &- fees &+ liquidation }
 }
 
 public struct PeriodProfit: Sendable {
@@ -49,13 +52,14 @@ public struct PeriodProfit: Sendable {
     let (before, after) = (opening[instrument], closing[instrument])
     return ProfitParts(
       realised: after.profit.realised &- before.profit.realised, unrealised: after.unrealised &- before.unrealised,
-      fees: after.profit.fees &- before.profit.fees)
+      funding: after.funding &- before.funding, fees: after.profit.fees &- before.profit.fees)
   }
 
   /// Its fees include those that belong to no instrument.
   public var total: ProfitParts {
     ProfitParts(
-      realised: change(of: \.realised), unrealised: closing.unrealised &- opening.unrealised, fees: change(of: \.fees),
+      realised: change(of: \.realised), unrealised: closing.unrealised &- opening.unrealised,
+      funding: closing.funding &- opening.funding, fees: change(of: \.fees),
       liquidation: change(of: \.liquidation))
   }
 

@@ -17,13 +17,19 @@ struct ProfitTracker {
   /// Of the current block: for each liquidated account, those that took its positions.
   private var takers: [AccountID: Set<AccountID>] = [:]
 
+  /// At the current event.
+  private var totals: FundingTotals = FundingTotals()
+
   /// What the default fund has paid since it last charged a share. One share can pay several debtors (CHARGE-3).
   private var fundPayments: Amount = 0
 
   init(saved: HistoryReader) { self.saved = saved }
 
-  /// `orders` has read the same block.
-  mutating func read(_ events: [Event], orders: OrderTracker) throws(StoreError) -> [(account: AccountID, fill: Fill)] {
+  /// `orders` has read the same block. `funding` is given each event, and then the fills that it causes.
+  mutating func read(_ block: HistoryBlock, orders: OrderTracker, funding: inout FundingTracker) throws(StoreError)
+    -> [(account: AccountID, fill: Fill)]
+  {
+    let events: [Event] = block.events
     defer { (fills, takers) = ([], [:]) }
     replaced = ReplacedProfits()
     let transferred: Set<UInt64> = Self.transferMoves(in: events)
@@ -33,6 +39,9 @@ struct ProfitTracker {
       if case .liquidationEnded(let account) = event.kind { liquidated.insert(account) }
     }
     for (place, event) in events.enumerated() {
+      funding.follow(event.kind, at: block.time)
+      totals = funding.totals
+      let earlierFills = fills.count
       switch event.kind {
       // GOV-6: a gift. A liquidation's payments have its event in the same block.
       case .transfer(let payer, to: SystemAccount.insurance.id, let amount)
@@ -49,12 +58,12 @@ struct ProfitTracker {
       case .positionMoved(let from, let to, let instrument, let lots, let price, let entry):
         let kind: Fill.Kind = transferred.contains(event.sequence) ? .transfer : .liquidation
         if kind == .liquidation { takers[from, default: []].insert(to) }
-        try move(Fill(kind: kind, instrument: instrument, lots: 0 &- lots, price: price), cost: 0 &- entry, of: from)
-        try move(Fill(kind: kind, instrument: instrument, lots: lots, price: price), cost: entry, of: to)
+        try move(Fill(kind: kind, instrument: instrument, lots: lots, price: price), entry: entry, from: from, to: to)
       case .settled(let account, let instrument, let lots, let amount):
         try settle(lots, of: instrument, for: amount, account: account)
       default: try moveCash(event.kind)
       }
+      for (account, fill) in fills[earlierFills...] { try funding.add(fill, of: account, in: block) }
     }
     return fills
   }
@@ -85,14 +94,25 @@ struct ProfitTracker {
         clientID: order?.clientID)
       if let order, order.instrument.isCombo { (fill.kind, fill.combo) = (.comboLeg, order.instrument) }
       if order?.origin == .liquidation { fill.kind = .liquidation }
-      try add(fill, cost: Self.worth(of: fill), to: isTaker ? trade.taker : trade.maker)
+      try add(fill, cost: worth(of: fill), to: isTaker ? trade.taker : trade.maker)
     }
   }
 
   /// Between accounts of one owner a position keeps its cost but is paid for at the mark. The difference is a transfer.
-  private mutating func move(_ fill: Fill, cost: Amount, of account: AccountID) throws(StoreError) {
-    try add(fill, cost: cost, to: account)
-    try add(cost &- Self.worth(of: fill), to: \.transfers, of: account)
+  private mutating func move(_ received: Fill, entry: Amount, from giver: AccountID, to receiver: AccountID)
+    throws(StoreError)
+  {
+    let worth = worth(of: received)
+    var cost = FillCost(booked: entry, plain: entry)
+    if received.instrument.isPerpetual {
+      let held = try position(PositionKey(giver, received.instrument))
+      cost.plain = entry == worth.booked ? worth.plain : held.plainCost(of: received.lots)
+    }
+    var given = received
+    given.lots = 0 &- received.lots
+    try add(given, cost: cost.negated, to: giver)
+    try add(received, cost: cost, to: receiver)
+    try move(cost.plain &- worth.plain, from: giver, to: receiver, as: \.transfers)
   }
 
   /// A future's `amount` is its gain, and an option's is its payoff.
@@ -101,22 +121,25 @@ struct ProfitTracker {
   ) throws(StoreError) {
     guard lots != 0 else { return }
     let cost: Amount = try position(PositionKey(account, instrument)).cost
-    let worth: Amount = instrument.kind == .future ? amount &+ cost : amount
-    let price: Price = Price(clamping: Int128(worth) * Int128(Limits.pricePerLot) / Int128(lots))
+    let booked: Amount = instrument.kind == .future ? amount &+ cost : amount
+    let worth = FillCost(booked: booked, plain: booked &+ totals[instrument].perLot &* lots)
+    let price: Price = Price(clamping: Int128(worth.plain) * Int128(Limits.pricePerLot) / Int128(lots))
     try add(
-      Fill(kind: .settlement, instrument: instrument, lots: 0 &- lots, price: price), cost: 0 &- worth, to: account)
+      Fill(kind: .settlement, instrument: instrument, lots: 0 &- lots, price: price), cost: worth.negated, to: account)
   }
 
-  private mutating func add(_ fill: Fill, cost: Amount, to account: AccountID) throws(StoreError) {
+  private mutating func add(_ fill: Fill, cost: FillCost, to account: AccountID) throws(StoreError) {
     let key: PositionKey = PositionKey(account, fill.instrument)
     var position: PositionProfit = try position(key)
     if replaced.positions[key] == nil { replaced.positions[key] = position }
     var fill: Fill = fill
-    fill.realised = position.add(fill.lots, paid: cost)
+    let result = position.add(fill.lots, for: cost, at: totals[fill.instrument])
+    fill.realised = result.booked
     fill.position = position.quantity
     position.fees &+= fill.fee
     positions[key] = position
-    try add(fill.realised, to: \.realised, of: account)
+    try add(result.plain, to: \.realised, of: account)
+    try add(result.funding, to: \.settledFunding, of: account)
     try add(fill.fee, to: \.fees, of: account)
     fills.append((account, fill))
   }
@@ -126,7 +149,11 @@ struct ProfitTracker {
     return try saved.position(of: key.account, in: key.instrument)
   }
 
-  private static func worth(of fill: Fill) -> Amount { fill.price / Limits.pricePerLot &* fill.lots }
+  private func worth(of fill: Fill) -> FillCost {
+    FillCost(
+      booked: totals.bookedValue(of: fill.lots, in: fill.instrument, at: fill.price),
+      plain: fill.price / Limits.pricePerLot &* fill.lots)
+  }
 
   // MARK: Cash
 

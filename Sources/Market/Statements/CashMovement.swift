@@ -31,6 +31,7 @@ private struct MovementReader {
   private var found: [CashMovement] = []
   /// For each account that the block liquidates, those that have taken its positions.
   private var takers: [AccountID: Set<AccountID>] = [:]
+  private var totals: FundingTotals = FundingTotals()
 
   init(_ events: [Event]) {
     self.events = events
@@ -42,6 +43,7 @@ private struct MovementReader {
 
   mutating func read() -> [CashMovement] {
     while place < events.count {
+      totals.follow(events[place].kind)
       read(events[place].kind)
       place += 1
     }
@@ -61,8 +63,8 @@ private struct MovementReader {
     case .gainPaid(let account, _, let amount): pay(.variation, 0 &- amount, from: account, to: .variation)
     case .settled(let account, _, _, let amount): pay(.settlements, 0 &- amount, from: account, to: .variation)
     case .positionMoved(let from, let to, let instrument, let lots, let price, let entry):
-      let (worth, isFuture) = (price / Limits.pricePerLot &* lots, instrument.kind == .future)
-      pay(isFuture ? .variation : .premiums, isFuture ? worth &- entry : worth, from: to, to: from)
+      let payment = totals.payment(forMoving: lots, of: instrument, at: price, entry: entry)
+      pay(instrument.kind == .future ? .variation : .premiums, payment, from: to, to: from)
       takers[from]?.insert(to)
     case .positionsTransferred(let transfer):
       pay(.transfers, transfer.cash, from: transfer.from, to: transfer.to)

@@ -33,6 +33,18 @@ public struct CutOffState: WireCodable, Equatable, Sendable {
   /// Tells a state without debtors from one that was stored without its debts. No house account can have a real debt.
   static var debtsMarker: AccountKey { AccountKey(SystemAccount.external.id) }
 
+  /// A state without perpetuals, such as one that release 0.6.0 has stored, has none.
+  public var fundingTotals: FundingTotals {
+    var totals = FundingTotals()
+    for record in records where record.table == ClearingTable.funding {
+      guard let id = try? WireReader.decode(InstrumentID.self, from: record.key),
+        let funding = try? WireReader.decode(FundingRecord.self, from: record.value ?? [])
+      else { continue }
+      totals[id] = funding.total
+    }
+    return totals
+  }
+
   var settlementPrices: [FeedKey: Price] {
     var prices: [FeedKey: Price] = [:]
     for record in records where record.table == ClearingTable.instruments {

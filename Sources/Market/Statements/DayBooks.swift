@@ -5,7 +5,7 @@ public import Ledger
 import Primitives
 public import Wire
 
-/// `load` the newest records, `book` the day's blocks, `undo` all later ones in any order, and `close`. Memory follows the
+/// `load` the newest records, `book` the day's blocks, `undo` all later ones, both in their order, and `close`. Memory follows the
 /// number of accounts and positions, not that of events.
 public struct DayBooks: Sendable {
   /// Where the books differ from what the state recorded.
@@ -16,6 +16,8 @@ public struct DayBooks: Sendable {
   /// By account number.
   public private(set) var statements: [Statement] = []
   private var numbers: [AccountID: Int] = [:]
+  /// What one long lot of each perpetual has paid since the day began.
+  private var paidPerLot: [InstrumentID: Amount] = [:]
 
   public init() {}
 
@@ -34,31 +36,34 @@ public struct DayBooks: Sendable {
     }
   }
 
-  public mutating func book(_ movements: [CashMovement]) {
+  /// Of one block of the day. Returns its payments.
+  @discardableResult public mutating func book(_ events: [Event]) -> [CashMovement] {
+    let movements = CashMovement.all(in: events)
     for movement in movements {
       change(movement.from) { $0.movements[movement.kind.rawValue] &-= movement.amount }
       change(movement.to) { $0.movements[movement.kind.rawValue] &+= movement.amount }
     }
+    for event in events { bookFunding(event.kind) }
+    return movements
   }
 
-  /// Of one block after the cut-off.
-  public mutating func undo(_ events: [Event]) {
+  /// Of one block after the cut-off. `totals` are the cut-off's for the first such block, and follow the events.
+  public mutating func undo(_ events: [Event], totals: inout FundingTotals) {
     for movement in CashMovement.all(in: events) {
       change(movement.from) { $0.closing &+= movement.amount }
       change(movement.to) { $0.closing &-= movement.amount }
     }
     let prices = Self.settlementPrices(in: events)
     for event in events {
+      totals.follow(event.kind)
+      for trade in Self.trades(in: event.kind) { undo(trade, totals: totals) }
       switch event.kind {
-      case .trade(let trade): undo(trade)
-      case .comboTrade(let trade): for leg in trade.legs { undo(leg) }
-      case .negotiatedTrade(let trade): for leg in trade.trades { undo(leg) }
       case .positionMoved(let from, let to, let id, let lots, _, let entry):
         move(lots, of: id, entry: entry, from: to, to: from)
       // A fill changes a future's entry value by its own value, plus the gain that it pays.
       case .gainPaid(let account, let id, let gain): change(account) { $0.add(0, of: id, entry: 0 &- gain) }
       case .settled(let account, let id, let lots, let gain):
-        let worth = prices[FeedKey(id.underlying, id.expiry), default: 0] / Limits.pricePerLot &* lots
+        let worth = totals.bookedValue(of: lots, in: id, at: prices[FeedKey(id.underlying, id.expiry), default: 0])
         change(account) { $0.add(lots, of: id, entry: worth &- gain) }
       default: break
       }
@@ -74,6 +79,7 @@ public struct DayBooks: Sendable {
     }
     statements.removeSubrange(Int(state.solvency.accounts)...)
     numbers = [:]
+    chargeFunding()
     let prices = state.settlementPrices
     var (longs, entries): ([InstrumentID: Quantity], Amount) = ([:], 0)
     for statement in statements {
@@ -136,15 +142,55 @@ public struct DayBooks: Sendable {
     return prices
   }
 
-  private mutating func undo(_ trade: TradeEvent) {
+  private static func trades(in event: EventKind) -> [TradeEvent] {
+    switch event {
+    case .trade(let trade): [trade]
+    case .comboTrade(let trade): trade.legs
+    case .negotiatedTrade(let trade): trade.trades
+    default: []
+    }
+  }
+
+  private mutating func undo(_ trade: TradeEvent, totals: FundingTotals) {
     let lots = trade.takerSide.sign &* trade.quantity
-    let worth = trade.price / Limits.pricePerLot &* lots
+    let worth = totals.bookedValue(of: lots, in: trade.instrument, at: trade.price)
     move(lots, of: trade.instrument, entry: worth, from: trade.taker, to: trade.maker)
   }
 
   private mutating func move(_ lots: Quantity, of id: InstrumentID, entry: Amount, from: AccountID, to: AccountID) {
     change(from) { $0.add(0 &- lots, of: id, entry: 0 &- entry) }
     change(to) { $0.add(lots, of: id, entry: entry) }
+  }
+
+  /// `chargeFunding` will treat the closing lots as if they had been held all day. So lots that an account gains are credited
+  /// with what they had paid until then, and lots that it loses are charged with that.
+  private mutating func bookFunding(_ event: EventKind) {
+    switch event {
+    case .funding(let funding): paidPerLot[funding.instrument, default: 0] &+= funding.change
+    case .positionMoved(let from, let to, let id, let lots, _, _):
+      creditFunding(of: lots, id, to: to)
+      creditFunding(of: 0 &- lots, id, to: from)
+    case .settled(let account, let id, let lots, _): creditFunding(of: 0 &- lots, id, to: account)
+    default:
+      for trade in Self.trades(in: event) {
+        let lots = trade.takerSide.sign &* trade.quantity
+        creditFunding(of: lots, trade.instrument, to: trade.taker)
+        creditFunding(of: 0 &- lots, trade.instrument, to: trade.maker)
+      }
+    }
+  }
+
+  private mutating func creditFunding(of lots: Quantity, _ id: InstrumentID, to account: AccountID) {
+    guard let paid = paidPerLot[id] else { return }
+    change(account) { $0.funding &+= lots &* paid }
+  }
+
+  private mutating func chargeFunding() {
+    for number in statements.indices {
+      for position in statements[number].positions {
+        statements[number].funding &-= position.lots &* paidPerLot[position.instrument, default: 0]
+      }
+    }
   }
 
   /// No account is ever deleted. If one were missing, `close` would find the books out of balance.

@@ -8,6 +8,9 @@ public struct Statement: Sendable {
   public internal(set) var closing: Amount
   /// By `CashMovement.Kind`: what the account received, less what it paid.
   public internal(set) var movements: [Amount] = Statement.still
+  /// What its perpetuals received during the day; negative if they paid. It is no movement of cash, which follows as `variation`
+  /// or `settlements` when a position closes.
+  public internal(set) var funding: Amount = 0
   /// Ascending by instrument.
   public private(set) var positions: [Valuer.Position] = []
 

@@ -48,10 +48,10 @@ public struct DailyReport {
     let stored = day.isFinished ? try storedState(at: day.closing.height) : newest.state
     let (opening, state) = (try storedState(at: day.opening.height), try stored ?? replay(to: day.closing.height))
     let writer = try ReportWriter(day, formats: formats, in: folder)
+    var totals = state.fundingTotals
     try forEachBlock(in: day.opening.height + 1..<head.height + 1) { height, block in
-      guard height <= day.closing.height else { return books.undo(block.events) }
-      let movements = CashMovement.all(in: block.events)
-      books.book(movements)
+      guard height <= day.closing.height else { return books.undo(block.events, totals: &totals) }
+      let movements = books.book(block.events)
       try writer.addCustody(movements, of: block.events, height, genesis.market.marketTime(atRealTime: block.timestamp))
     }
     let valuer: Valuer

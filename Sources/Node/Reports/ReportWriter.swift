@@ -10,7 +10,7 @@ public enum ReportFormat: String, CaseIterable, Sendable { case csv, json, journ
 final class ReportWriter {
   private static let cash: [String] = ["opening"] + CashMovement.Kind.allCases.map { "\($0)" } + ["closing"]
   private static let accountColumns: [String] =
-    ["address"] + cash + ["equity", "initialMargin", "maintenanceMargin", "outageAddOn", "payoutDebt"]
+    ["address"] + cash + ["equity", "initialMargin", "maintenanceMargin", "outageAddOn", "payoutDebt", "funding"]
   private static let positionColumns: [String] = ["instrument", "quantity", "markPrice", "value"]
   private static let balanceColumns: [String] = ["name"] + cash + ["debit", "credit"]
   private static let correctionColumns: [String] = [
@@ -149,7 +149,7 @@ final class ReportWriter {
   private func add(_ statement: Statement, _ margin: Requirement, _ valuer: Valuer, debt: Amount?) throws {
     let (hex, address) = (statement.account.hex, statement.account.address)
     let margins = [margin.equity, margin.initial, margin.maintenance, margin.outageAddOn].map(dollars)
-    let cells = [address] + Self.cash(of: statement) + margins + [debt.map(dollars) ?? ""]
+    let cells = [address] + Self.cash(of: statement) + margins + [debt.map(dollars) ?? "", dollars(statement.funding)]
     // A spreadsheet would take some IDs for numbers.
     try accounts?.row(["0x" + hex] + cells)
     try journal?.add(statement)
@@ -169,7 +169,8 @@ final class ReportWriter {
 
   private func cells(of position: Valuer.Position, _ valuer: Valuer) -> [String] {
     let (name, mark, markText) = instruments[position.instrument] ?? describe(position.instrument, valuer)
-    let value = mark.map { dollars($0 / Limits.pricePerLot &* position.lots &- position.entry) }
+    let total = valuer.fundingTotal(of: position.instrument)
+    let value = mark.map { dollars(total.book($0 / Limits.pricePerLot).value(of: position.lots) &- position.entry) }
     return [name, Decimal.format(position.lots, scale: Decimal.quantityScale), markText, value ?? ""]
   }
 

@@ -56,7 +56,7 @@ package struct AccountFillDocument: Codable, Sendable {
   @Nullable package var combo: String?
   /// After the fill; negative if short.
   package var position: DecimalText = ""
-  /// Before fees.
+  /// Before fees. For a perpetual it includes the funding of the closed contracts.
   package var realised: DecimalText = ""
   package var height: UInt64 = 0
   package var time: TimeText = ""

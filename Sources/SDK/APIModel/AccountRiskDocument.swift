@@ -48,6 +48,7 @@ public struct AccountRiskDocument: Codable, Sendable {
 
   /// The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index.
   public struct Profit: Codable, Sendable {
+    /// With the funding of closed contracts.
     public var realised: DecimalText
     public var fees: DecimalText
     public var liquidation: DecimalText

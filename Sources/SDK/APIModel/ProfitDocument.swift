@@ -21,7 +21,7 @@ public struct ProfitDocument: Codable, Sendable {
     public let quantity: DecimalText
     /// Null without a position or a price.
     @Nullable public var markPrice: DecimalText?
-    /// What it adds to the equity: an option's worth at the mark, or a future's unpaid gain.
+    /// What it adds to the equity: an option's worth at the mark, or a future's unpaid gain with its funding.
     public let value: DecimalText
 
     public init(quantity: String, markPrice: String?, value: String) {
@@ -35,14 +35,17 @@ public struct ProfitDocument: Codable, Sendable {
   public struct Position: Codable, Sendable {
     public let instrument: String
     public let quantity: DecimalText
-    /// Null, like the mark, for a closed position.
+    /// Without funding. Null, like the mark, for a closed position.
     @Nullable public var averagePrice: DecimalText?
     @Nullable public var markPrice: DecimalText?
-    /// Before fees.
+    /// Before fees and funding.
     public let realised: DecimalText
+    /// Without funding.
     public let unrealised: DecimalText
+    /// Only for a perpetual: what it has received, whether or not that is cash yet; negative if it paid.
+    public let funding: DecimalText?
     public let fees: DecimalText
-    /// Realised plus unrealised, less fees.
+    /// Realised plus unrealised plus funding, less fees.
     public let net: DecimalText
     /// Only for a period, like `closing`.
     public var opening: Holding?
@@ -50,12 +53,13 @@ public struct ProfitDocument: Codable, Sendable {
 
     public init(
       instrument: String, quantity: String, averagePrice: String?, markPrice: String?, realised: String,
-      unrealised: String, fees: String, net: String
+      unrealised: String, funding: String?, fees: String, net: String
     ) {
       self.instrument = instrument
       self.quantity = quantity
       self.realised = realised
       self.unrealised = unrealised
+      self.funding = funding
       self.fees = fees
       self.net = net
       self.averagePrice = averagePrice
@@ -65,18 +69,22 @@ public struct ProfitDocument: Codable, Sendable {
 
   /// Over all positions, on every page. The fees include those of position transfers and sealed orders.
   public struct Totals: Codable, Sendable {
-    /// Before fees.
+    /// Before fees and funding.
     public let realised: DecimalText
+    /// Without funding.
     public let unrealised: DecimalText
+    /// What perpetuals have received, whether or not it is cash yet; negative if they paid. Release 0.6.0 omits it.
+    public let funding: DecimalText?
     public let fees: DecimalText
     /// Liquidation fees and rewards, and losses from defaults and slashing; negative for a loss.
     public let liquidation: DecimalText
-    /// Realised plus unrealised plus liquidation, less fees.
+    /// Realised plus unrealised plus funding plus liquidation, less fees.
     public let net: DecimalText
 
-    public init(realised: String, unrealised: String, fees: String, liquidation: String, net: String) {
+    public init(realised: String, unrealised: String, funding: String, fees: String, liquidation: String, net: String) {
       self.realised = realised
       self.unrealised = unrealised
+      self.funding = funding
       self.fees = fees
       self.liquidation = liquidation
       self.net = net

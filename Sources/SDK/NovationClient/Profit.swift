@@ -33,7 +33,7 @@ public struct Profit: Sendable, Hashable {
     public let quantity: FixedDecimal
     /// Nil without a position or a price.
     public let markPrice: FixedDecimal?
-    /// What it adds to the equity: an option's worth at the mark, or a future's unpaid gain.
+    /// What it adds to the equity: an option's worth at the mark, or a future's unpaid gain with its funding.
     public let value: FixedDecimal
 
     init(_ holding: ProfitDocument.Holding?) throws(MalformedField) {
@@ -52,13 +52,15 @@ public struct Profit: Sendable, Hashable {
     public let opening: Holding
     /// The position when the period ended.
     public let closing: Holding
-    /// From closed and settled contracts, before fees.
+    /// From closed and settled contracts, before fees and funding.
     public let realised: FixedDecimal
     /// The change of the unrealised P&L.
     public let unrealised: FixedDecimal
+    /// What a perpetual received, whether or not it is cash yet; negative if it paid. Zero for any other instrument.
+    public let funding: FixedDecimal
     /// Trading fees less rebates.
     public let fees: FixedDecimal
-    /// Realised plus unrealised, less fees.
+    /// Realised plus unrealised plus funding, less fees.
     public let net: FixedDecimal
 
     init(_ position: ProfitDocument.Position) throws(MalformedField) {
@@ -67,6 +69,7 @@ public struct Profit: Sendable, Hashable {
       closing = try Holding(position.closing)
       realised = try position.realised.asDecimal
       unrealised = try position.unrealised.asDecimal
+      funding = try position.funding?.asDecimal ?? 0
       fees = try position.fees.asDecimal
       net = try position.net.asDecimal
     }
@@ -78,15 +81,17 @@ public struct Profit: Sendable, Hashable {
   public let closing: Balance
   /// Every instrument that was held at either end, or has a result in between.
   public let lines: [Line]
-  /// From closed and settled contracts, before fees.
+  /// From closed and settled contracts, before fees and funding.
   public let realised: FixedDecimal
   /// The change of the unrealised P&L.
   public let unrealised: FixedDecimal
+  /// What perpetuals received, whether or not it is cash yet; negative if they paid.
+  public let funding: FixedDecimal
   /// All fees less rebates, including those that belong to no instrument.
   public let fees: FixedDecimal
   /// Liquidation fees and rewards, and losses from defaults; negative for a loss.
   public let liquidation: FixedDecimal
-  /// Realised plus unrealised plus liquidation, less fees.
+  /// Realised plus unrealised plus funding plus liquidation, less fees.
   public let net: FixedDecimal
   /// Deposits less withdrawals.
   public let deposits: FixedDecimal
@@ -102,6 +107,7 @@ public struct Profit: Sendable, Hashable {
     lines = try profit.positions.map(Line.init)
     realised = try profit.totals.realised.asDecimal
     unrealised = try profit.totals.unrealised.asDecimal
+    funding = try profit.totals.funding?.asDecimal ?? 0
     fees = try profit.totals.fees.asDecimal
     liquidation = try profit.totals.liquidation.asDecimal
     net = try profit.totals.net.asDecimal
@@ -120,7 +126,7 @@ extension NodeClient {
     return try await read(path) { (profit: ProfitDocument, _) in try Profit(profit) }
   }
 
-  private static func text(of date: Date) throws(NovationError) -> String {
+  static func text(of date: Date) throws(NovationError) -> String {
     guard let text = date.asText else { throw .invalid("a period must lie between the years 1678 and 2261") }
     return text
   }

@@ -127,6 +127,12 @@ extension Model {
     let worth = (value.mark - funded(id)) * moved.quantity
     // P1: of one owner's positions the part that moves takes its share of the entry value along, cut towards zero.
     let entry = isOwn ? Int64(Int128(position.entry) * Int128(lots) / Int128(abs(held))) : worth
+    // PERP-3: the payment for such a move depends on the total, which is therefore announced again.
+    if isOwn, state.fundings[id] != nil {
+      let total = FundingTotal(perLot: funded(id))
+      let event = FundingEvent(instrument: id, total: total, previous: total, mark: value.mark * 1_000, rate: .zero)
+      state.emit(.funding(event))
+    }
     movePosition(id, moved.quantity, entry: entry, from: giver, to: receiver)
     let premium = value.mark * lots
     return (fee(terms, rates(giver).taker, lots, premium), fee(terms, rates(receiver).maker, lots, premium))

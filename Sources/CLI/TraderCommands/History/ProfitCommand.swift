@@ -11,7 +11,8 @@ struct ProfitCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "pnl", abstract: "Show realised and unrealised P&L by position, with totals.",
     discussion: """
-      Amounts are in USD, at average cost and at the mark price. Net is realised plus unrealised, less fees. The \
+      Amounts are in USD, at average cost and at the mark price. Net is realised plus unrealised plus a \
+      perpetual's funding, less fees. Funding is positive if it was received, and counts as soon as it accrues. The \
       total also includes fees for sealed orders and position transfers, and the result of liquidations and defaults. \
       The screen rounds to cents; --json is exact, and adds average and mark prices.
 
@@ -80,27 +81,38 @@ private struct ProfitReport: Encodable {
   }
 
   private var results: TextTable {
-    var table = TextTable([
+    var columns: [TextTable.Column] = [
       .init("INSTRUMENT", priority: .high), .init("QUANTITY", .decimal), .init("REALISED", .money),
-      .init("UNREALISED", .money), .init("FEES", .money), .init("NET", .money, priority: .high),
-    ])
+      .init("UNREALISED", .money),
+    ]
+    if showsFunding { columns.append(.init("FUNDING", .money)) }
+    columns += [.init("FEES", .money), .init("NET", .money, priority: .high)]
+    var table = TextTable(columns)
     for row in positions {
       table.add(
         [.init(row.instrument), .init(decimal: row.quantity)]
-          + Self.cells([row.realised, row.unrealised, row.fees], net: row.net))
+          + cells([row.realised, row.unrealised], funding: row.funding, fees: row.fees, net: row.net))
     }
     if HumanText.decimal(totals.liquidation) != "0" {
-      table.add(["liquidation, defaults", "", "", "", "", .init(HumanText.cents(totals.liquidation))])
+      let blanks = [TextTable.Cell](repeating: "", count: columns.count - 2)
+      table.add(["liquidation, defaults"] + blanks + [.init(HumanText.cents(totals.liquidation))])
     }
-    table.add(
-      [.init("total", .bold), ""] + Self.cells([totals.realised, totals.unrealised, totals.fees], net: totals.net))
+    let sums = cells([totals.realised, totals.unrealised], funding: totals.funding, fees: totals.fees, net: totals.net)
+    table.add([.init("total", .bold), ""] + sums)
     return table
   }
 
-  private static func cells(_ parts: [String], net: String) -> [TextTable.Cell] {
+  /// With --open, the total can have the funding of a perpetual that has no row.
+  private var showsFunding: Bool {
+    positions.contains { $0.funding != nil } || HumanText.decimal(totals.funding ?? "0") != "0"
+  }
+
+  private func cells(_ gains: [String], funding: String?, fees: String, net: String) -> [TextTable.Cell] {
+    var cells = gains.map { TextTable.Cell(HumanText.cents($0)) }
+    if showsFunding { cells.append(TextTable.Cell(funding.map { HumanText.cents($0) } ?? "")) }
+    cells.append(TextTable.Cell(HumanText.cents(fees)))
     let net = HumanText.cents(net)
-    return parts.map { TextTable.Cell(HumanText.cents($0)) }
-      + [TextTable.Cell(net, net == "0.00" ? nil : net.hasPrefix("-") ? .red : .green)]
+    return cells + [TextTable.Cell(net, net == "0.00" ? nil : net.hasPrefix("-") ? .red : .green)]
   }
 
   private var equity: TextTable {

@@ -106,7 +106,7 @@ struct ExportCommand: AsyncParsableCommand {
       discussion: """
         The amount column is the cash received (negative if paid), excluding the fee; balance is the cash after \
         the row. A futures trade has no amount: its P&L is realised when the position is closed, in a separate \
-        row of type gain. The quantities of an instrument add up to the position.
+        row of type gain, which includes a perpetual's funding. The quantities of an instrument add up to the position.
 
         With --summary, the rows are the opening positions at their marks, the opening cash and equity, the \
         period's payments and P&L, and the closing positions, cash and equity. The period is that of `novation pnl`: \

@@ -58,7 +58,8 @@ struct StatementSummary {
     let (flows, totals) = (profit.reconciliation, profit.totals)
     let changes = [
       ("deposits", flows.deposits), ("transfers", flows.transfers), ("collateral", flows.collateral),
-      ("realised", totals.realised), ("unrealisedChange", totals.unrealised), ("fees", negated(totals.fees)),
+      ("realised", totals.realised), ("unrealisedChange", totals.unrealised), ("funding", totals.funding ?? money(0)),
+      ("fees", negated(totals.fees)),
       ("liquidation", totals.liquidation),
     ]
     return rows(named: "opening", period.opening, profit.positions, \.opening)

@@ -2,6 +2,8 @@
 //
 // No cash moves. Each long lot loses `change` and each short lot gains it, so these events and an account's fills give its
 // funding. Trades that follow the event are booked with the new total. A listing begins at a total of zero.
+//
+// One without a change, and with a rate of zero, only states the total again before a position moves between one owner's accounts.
 
 public import Primitives
 public import Wire

@@ -113,9 +113,22 @@ extension Trading {
     else { return false }
     let sign = held.quantity.signum()
     var entry = market.marks[number].bookedMark?.value(of: sign * lots) ?? 0
-    if keepsEntry { entry = Int64(Int128(held.entry) * Int128(lots) / Int128(held.quantity.magnitude)) }
+    if keepsEntry {
+      entry = Int64(Int128(held.entry) * Int128(lots) / Int128(held.quantity.magnitude))
+      Self.restateFundingTotal(of: number, in: &market)
+    }
     exchange(number, signedLots: sign * lots, entry: entry, from: giver, to: taker, in: &market)
     return true
+  }
+
+  /// What is paid for a perpetual that keeps its entry value depends on the funding total. So that total is announced again,
+  /// and the block's payments can be understood without earlier blocks (PERP-3).
+  private static func restateFundingTotal(of number: InstrumentIndex, in market: inout MarketState) {
+    let id = market.marks[number].id
+    guard id.isPerpetual else { return }
+    let total = market.funding.total(of: id)
+    let mark = (market.marks[number].mark ?? 0) * Limits.pricePerLot
+    market.emit(.funding(FundingEvent(instrument: id, total: total, previous: total, mark: mark, rate: .zero)))
   }
 
   /// Gives the taker `lots` with this entry value, and has it pay for them at the mark. The caller must have checked

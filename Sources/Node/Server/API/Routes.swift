@@ -23,6 +23,9 @@ extension Route {
     Route(.get, "/v1/accounts/{id}/pnl", .everyone(.scan), query: "since until cursor") {
       try await ProfitRoute(api: $0.api).answer($0.request, $0.context)
     },
+    Route(.get, "/v1/accounts/{id}/funding", .everyone(.scan), query: "instrument \(paging)") {
+      try await AccountFundingRoute(api: $0.api).answer($0.request, $0.context)
+    },
     Route(.get, "/v1/heights", .everyone(.scan), query: "time") {
       try await HistoryRoutes(api: $0.api).height($0.request)
     },
@@ -43,6 +46,9 @@ extension Route {
       try await $0.api.instrumentGreeks($0.request, $0.context)
     },
     Route(.get, "/v1/funding", .everyone(.read)) { try await $0.api.fundingRates($0.request) },
+    Route(.get, "/v1/instruments/{name}/funding", .everyone(.read), query: paging) {
+      try await MarketRoutes(api: $0.api).funding($0.request, $0.context)
+    },
     Route(.get, "/v1/combos", .everyone(.read)) { try await $0.api.combos($0.request) },
     Route(.get, "/v1/books/{name}", .everyone(.read), query: "depth") { try await $0.api.book($0.request, $0.context) },
     Route(.get, "/v1/books/{name}/orders", .everyone(.read), query: "depth") {

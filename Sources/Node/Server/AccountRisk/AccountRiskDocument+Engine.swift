@@ -99,9 +99,11 @@ extension AccountRiskDocument.Greeks {
 extension AccountRiskDocument.Profit {
   fileprivate init(_ profit: RealisedProfit, unrealised: Amount) {
     let totals = profit.totals
+    // The engine's unrealised P&L includes the funding of the open positions, so the rest of the funding belongs here.
+    let realised = totals.realised &+ totals.settledFunding
     self.init(
-      realised: money(totals.realised), fees: money(totals.fees), liquidation: money(totals.liquidation),
-      net: money(totals.realised &+ unrealised &- totals.fees &+ totals.liquidation),
+      realised: money(realised), fees: money(totals.fees), liquidation: money(totals.liquidation),
+      net: money(realised &+ unrealised &- totals.fees &+ totals.liquidation),
       since: profit.since.map { ISO8601.format($0) })
   }
 }

@@ -80,6 +80,7 @@ struct EventDocuments {
   let underlyings: [UnderlyingTerms]
   private let time: String
   private var settlementPrices: [UnderlyingID: [Timestamp: Price]] = [:]
+  private var totals: FundingTotals = FundingTotals()
   private(set) var documents: [EventDocument] = []
 
   init(_ happened: BlockEvents, height: Height, underlyings: [UnderlyingTerms]) {
@@ -100,6 +101,7 @@ struct EventDocuments {
 
   private mutating func add(_ event: Event) {
     let sequence = event.sequence
+    totals.follow(event.kind)
     switch event.kind {
     case .deposit(let account, let amount, _): append(sequence, "deposit", account) { $0.amount = money(amount) }
     case .depositWaiting(let account, let amount, _, _):
@@ -140,8 +142,7 @@ struct EventDocuments {
       }
     case .positionMoved(let from, let to, let instrument, let quantity, let price, let entry):
       let name = self.name(instrument)
-      let worth = price / Limits.pricePerLot &* quantity
-      let paid = instrument.kind?.isOption == true ? worth : worth &- entry
+      let paid = totals.payment(forMoving: quantity, of: instrument, at: price, entry: entry)
       for (account, other, sign) in [(from, to, Int64(-1)), (to, from, 1)] {
         append(sequence, "positionMoved", account, other) {
           $0.instrument = name

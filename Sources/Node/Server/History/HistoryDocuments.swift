@@ -45,6 +45,14 @@ extension AccountFillDocument {
   }
 }
 
+extension CoverageDocument {
+  /// For what pruning does not touch.
+  init(sinceStartOf covered: HistoryCoverage) {
+    self.init(
+      complete: covered.isFromGenesis, fromHeight: covered.start + 1, fromTime: ISO8601.format(covered.startTime))
+  }
+}
+
 /// One page of orders, newest first. It includes every block up to height, and may include later ones.
 package struct OrderHistoryDocument: Codable, Sendable {
   package let account: HashText

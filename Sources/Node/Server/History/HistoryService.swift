@@ -122,6 +122,13 @@ final class HistoryService: @unchecked Sendable {
     try await withIndex { (try $0.reader(), $0.coverage) }
   }
 
+  /// Calls `body` on the history's queue, so that nothing is saved during the call. It must read a bounded number of records.
+  func readAtOnce<Value: Sendable>(_ body: @escaping @Sendable (HistoryReader) throws -> Value) async throws -> (
+    Value, HistoryCoverage
+  ) {
+    try await withIndex { (try body($0.reader()), $0.coverage) }
+  }
+
   func marketReader(at height: Height, within timeout: Int64) async throws -> MarketReader {
     try await reach(height, in: .market, within: timeout)
     return try await withIndex { try $0.marketReader() }

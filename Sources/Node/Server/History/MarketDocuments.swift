@@ -1,6 +1,7 @@
-// The JSON documents of past trades, candles, the ticker and settlement prices.
+// The JSON documents of past trades, candles, the ticker, funding and settlement prices.
 
 package import APIModel
+import Clearing
 import History
 import Primitives
 
@@ -15,37 +16,20 @@ package struct TradesDocument: Codable, Sendable {
   package let consistency: ConsistencyText
 }
 
-package struct CandleDocument: Codable, Sendable {
-  /// The start of the interval.
-  package let time: TimeText
-  package let open: DecimalText
-  package let high: DecimalText
-  package let low: DecimalText
-  package let close: DecimalText
-  /// Contracts; 0 for an index.
-  package let volume: DecimalText
-  /// The sum of price times quantity, in USD.
-  package let turnover: DecimalText
-  package let trades: Int64
-
+extension CandleDocument {
   init(_ candle: Candle) {
-    (open, high, low, close) = (money(candle.open), money(candle.high), money(candle.low), money(candle.close))
-    (volume, turnover, trades) = (lots(candle.volume), money(candle.turnover), candle.trades)
-    time = ISO8601.format(candle.time)
+    self.init(
+      time: ISO8601.format(candle.time), open: money(candle.open), high: money(candle.high), low: money(candle.low),
+      close: money(candle.close), volume: lots(candle.volume), turnover: money(candle.turnover), trades: candle.trades)
   }
 }
 
-/// It includes every block up to height, and may include later ones.
-package struct CandlesDocument: Codable, Sendable {
-  package let name: String
-  package let interval: String
-  package let candles: [CandleDocument]
-  /// The cursor of the next, older page; null on the last.
-  @Nullable package var next: String?
-  package let coverage: CoverageDocument
-  package let height: UInt64
-  package let stateRoot: HashText
-  package let consistency: ConsistencyText
+extension FundingHourDocument {
+  init(_ hour: FundingHour) {
+    self.init(
+      time: ISO8601.format(hour.time), total: money(hour.total.perContract), amount: money(hour.amount),
+      markPrice: money(hour.mark), rate: Decimal.format(hour.ratePpt, scale: 12))
+  }
 }
 
 /// It includes every block up to height, and may include later ones.
@@ -79,6 +63,7 @@ package struct TickerDocument: Codable, Sendable {
 }
 
 package struct SettlementPriceDocument: Codable, Sendable {
+  /// For a perpetual, the time at which it was settled.
   package let expiry: TimeText
   /// Of the underlying.
   package let price: DecimalText

@@ -1,4 +1,4 @@
-// The routes of past trades, candles, the ticker and settlement prices.
+// The routes of past trades, candles, the ticker, funding and settlement prices.
 
 import APIModel
 import Clearing
@@ -99,8 +99,24 @@ struct MarketRoutes: Sendable {
       return APIResponse.json(
         CandlesDocument(
           name: name(of: series), interval: interval.rawValue, candles: candles.map(CandleDocument.init),
-          next: next?.description, coverage: coverage(from: reader.coverage.start), height: present.point.height,
-          stateRoot: present.point.stateRoot, consistency: present.point.consistency))
+          next: next?.description, coverage: coverage(from: reader.coverage.start), at: present.point))
+    }
+  }
+
+  /// HISTORY-8. A perpetual that has ended keeps its hours.
+  func funding(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
+    let (id, page) = (try api.instrumentID(context), try HistoryPage(request, limit: Self.pageSize))
+    guard id.isPerpetual else { throw APIError.noFunding(of: name(of: .trades(id))) }
+    let (present, reader) = try await read(.trades(id), request)
+    return try await offLoop {
+      if try reader.funding(of: id, HistoryPage(limit: 1)).hours.isEmpty {
+        try requireKnown(.trades(id), present, reader)
+      }
+      let (hours, next) = try reader.funding(of: id, page)
+      return APIResponse.json(
+        FundingHistoryDocument(
+          instrument: name(of: .trades(id)), hours: hours.map(FundingHourDocument.init), next: next?.description,
+          coverage: coverage(from: reader.coverage.start), at: present.point))
     }
   }
 
@@ -126,15 +142,18 @@ struct MarketRoutes: Sendable {
   func settlements(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     var page = try HistoryPage(request, limit: Self.pageSize)
     let underlying: UnderlyingID
+    var perpetual: InstrumentID?
     switch try series(context) {
     case .index(let id): underlying = id
+    case .trades(let id) where id.isPerpetual: (underlying, perpetual) = (id.underlying, id)
     case .trades(let id):
       guard !id.isCombo else { throw APIError.notFound("a combo is not settled", hint: "Ask for one of its legs.") }
       (underlying, page.since, page.until) = (id.underlying, max(page.since, id.expiry), min(page.until, id.expiry))
     }
     let (present, reader) = try await read(.index(underlying), request)
-    return try await offLoop {
-      let (found, next) = try reader.settlements(of: underlying, page)
+    return try await offLoop { [page, perpetual] in
+      let (found, next) =
+        try perpetual.map { try reader.endings(of: $0, page) } ?? reader.settlements(of: underlying, page)
       return APIResponse.json(
         SettlementsDocument(
           underlying: name(of: .index(underlying)), settlements: found.map(SettlementPriceDocument.init),

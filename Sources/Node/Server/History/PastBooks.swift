@@ -47,7 +47,7 @@ struct PastBooks {
         .gone, "noMarks", "this node has no marks for \(ISO8601.format(cutOff))",
         hint: "Marks of each minute are kept for a week. Before that, use a full or half hour, or ask another node.")
     }
-    return (past.marked(by: valuer.mark), end)
+    return (past.marked(by: valuer.mark, total: valuer.fundingTotal), end)
   }
 
   /// Zero for the genesis, and nil if the block is pruned.

@@ -11,30 +11,32 @@ extension ProfitDocument {
 
   /// Since the history began. `cursor` is the first closed position of a later page.
   init(_ present: PresentAccount, cursor: InstrumentID?, underlyings: [UnderlyingTerms]) throws(StoreError) {
-    let (view, reader, covered) = (present.view, present.reader, present.covered)
+    let (view, reader) = (present.view, present.reader)
     var rows: [Position] = []
     var (unrealised, optionCost): (Amount, Amount) = (0, 0)
+    var unsettledFunding: Amount = 0
     for held in view.positions {
       let profit: PositionProfit = try reader.position(of: view.account, in: held.instrument)
       unrealised &+= profit.unrealised(at: held.markPrice)
+      unsettledFunding &+= profit.unsettledFunding(at: held.fundingTotal)
       if held.instrument.kind != .future { optionCost &+= profit.cost }
-      if cursor == nil { rows.append(Position(held.instrument, profit, mark: held.markPrice, underlyings)) }
+      if cursor == nil { rows.append(Position(held.instrument, profit, held: held, underlyings)) }
     }
     let closed: (positions: [(instrument: InstrumentID, profit: PositionProfit)], next: InstrumentID?) =
       try reader.closedPositions(of: view.account, from: cursor ?? InstrumentID(raw: 0), limit: Self.closedPositionsMax)
-    rows += closed.positions.map { Position($0.instrument, $0.profit, mark: nil, underlyings) }
+    rows += closed.positions.map { Position($0.instrument, $0.profit, held: nil, underlyings) }
     let profit: AccountProfit = try reader.profit(of: view.account)
     let total = ProfitParts(
-      realised: profit.realised, unrealised: unrealised, fees: profit.fees, liquidation: profit.liquidation)
+      realised: profit.realised, unrealised: unrealised, funding: profit.settledFunding &+ unsettledFunding,
+      fees: profit.fees, liquidation: profit.liquidation)
+    let equity = view.cash &+ optionCost &+ unrealised &+ unsettledFunding
     let reconciliation = Reconciliation(
       opening: money(profit.opening), deposits: money(profit.deposits), transfers: money(profit.transfers),
-      collateral: money(profit.collateral), equity: money(view.cash &+ optionCost &+ unrealised), cash: money(view.cash)
+      collateral: money(profit.collateral), equity: money(equity), cash: money(view.cash)
     )
-    let coverage = CoverageDocument(
-      complete: covered.isFromGenesis, fromHeight: covered.start + 1, fromTime: ISO8601.format(covered.startTime))
     self.init(
       account: view.account.hex, positions: rows, totals: Totals(total), reconciliation: reconciliation,
-      coverage: coverage, at: present.point)
+      coverage: CoverageDocument(sinceStartOf: present.covered), at: present.point)
     next = closed.next.map { String($0.raw) }
   }
 
@@ -58,10 +60,13 @@ extension ProfitDocument {
 }
 
 extension ProfitDocument.Position {
-  /// Since the history began.
-  fileprivate init(_ id: InstrumentID, _ profit: PositionProfit, mark: Price?, _ underlyings: [UnderlyingTerms]) {
-    let parts = ProfitParts(realised: profit.realised, unrealised: profit.unrealised(at: mark), fees: profit.fees)
-    self.init(id, profit, mark: mark, parts, underlyings)
+  /// Since the history began. `held` is nil for a closed position.
+  fileprivate init(_ id: InstrumentID, _ profit: PositionProfit, held: PositionView?, _ underlyings: [UnderlyingTerms])
+  {
+    let parts = ProfitParts(
+      realised: profit.realised, unrealised: profit.unrealised(at: held?.markPrice),
+      funding: profit.settledFunding &+ profit.unsettledFunding(at: held?.fundingTotal ?? .zero), fees: profit.fees)
+    self.init(id, profit, mark: held?.markPrice, parts, underlyings)
   }
 
   fileprivate init(_ id: InstrumentID, in period: PeriodProfit, _ underlyings: [UnderlyingTerms]) {
@@ -77,7 +82,8 @@ extension ProfitDocument.Position {
     self.init(
       instrument: InstrumentName.format(id, underlyings: underlyings), quantity: lots(position.quantity),
       averagePrice: position.averagePrice.map(money), markPrice: mark.map(money), realised: money(parts.realised),
-      unrealised: money(parts.unrealised), fees: money(parts.fees), net: money(parts.net))
+      unrealised: money(parts.unrealised), funding: id.isPerpetual ? money(parts.funding) : nil,
+      fees: money(parts.fees), net: money(parts.net))
   }
 }
 
@@ -90,7 +96,8 @@ extension ProfitDocument.Holding {
 extension ProfitDocument.Totals {
   fileprivate init(_ parts: ProfitParts) {
     self.init(
-      realised: money(parts.realised), unrealised: money(parts.unrealised), fees: money(parts.fees),
+      realised: money(parts.realised), unrealised: money(parts.unrealised), funding: money(parts.funding),
+      fees: money(parts.fees),
       liquidation: money(parts.liquidation), net: money(parts.net))
   }
 }

@@ -72,9 +72,7 @@ struct ProfitRoute: Sendable {
         "the account has closed more than \(AccountBooks.endedMax) positions since the period's first day",
         hint: "Start the period later, or ask the node's operator for the daily reports.")
     }
-    var marks: [InstrumentID: Price] = [:]
-    for position in view.positions { marks[position.instrument] = position.markPrice }
-    return books.marked { marks[$0] }
+    return books.marked(as: view)
   }
 
   /// A cut-off state is committed with the first block after its cut-off.

@@ -243,7 +243,7 @@ struct StreamEvents: Sendable {
     case .expirySettled(let underlying, let expiry, let price, _, let positions)
     where wanted.has("settlements") || wanted.has("instruments") && wanted.concerns(underlying, expiry: expiry):
       addSettlement(of: FeedKey(underlying, expiry), price: price, positions: positions, id, to: &list)
-    case .funding(let event) where wanted.has("funding") && wanted.concerns(event.instrument):
+    case .funding(let event) where event.change != 0 && wanted.has("funding") && wanted.concerns(event.instrument):
       add("funding", id, FundingEventDocument(event, height: height, underlyings: underlyings), to: &list)
     case .marginCall(let account, let equity, let maintenance) where wanted.has("margin"):
       add(

@@ -203,6 +203,34 @@ class AccountFill(Model):
     time: datetime
 
 
+class FundingPayment(Model):
+    """An account's funding in one perpetual and one hour of block time. The running hour has what it has so far."""
+
+    time: datetime
+    instrument: str
+    amount: Decimal
+
+
+class Coverage(Model):
+    """The blocks that an answer is made from."""
+
+    complete: bool
+    from_height: int
+    from_time: datetime
+
+
+class AccountFunding(Model):
+    """It includes every block up to height, and may include later ones."""
+
+    account: str
+    payments: list[FundingPayment]
+    next: str | None
+    coverage: Coverage
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
+
+
 class Greeks(Model):
     """Of one contract, bought; positions have their quantity beside it."""
 
@@ -381,6 +409,7 @@ class RiskPosition(Model):
     mark_price: Decimal | None
     unrealised: Decimal | None
     greeks: PositionGreeks | None
+    funding_rate: Decimal | None = None
 
 
 class AccountRisk(Model):
@@ -470,14 +499,6 @@ class Candle(Model):
     volume: Decimal
     turnover: Decimal
     trades: int
-
-
-class Coverage(Model):
-    """The blocks that an answer is made from."""
-
-    complete: bool
-    from_height: int
-    from_time: datetime
 
 
 class Candles(Model):
@@ -604,6 +625,28 @@ class FundingEvent(Model):
     rate: Decimal
     mark_price: Decimal
     height: int
+
+
+class FundingHour(Model):
+    """A perpetual's funding in one hour of block time. The running hour has what it has so far."""
+
+    time: datetime
+    total: Decimal
+    amount: Decimal
+    mark_price: Decimal
+    rate: Decimal
+
+
+class FundingHistory(Model):
+    """It includes every block up to height, and may include later ones."""
+
+    instrument: str
+    hours: list[FundingHour]
+    next: str | None
+    coverage: Coverage
+    height: int = field(compare=False)
+    state_root: str = field(compare=False)
+    consistency: str = field(compare=False)
 
 
 class FundingRate(Model):
@@ -1321,6 +1364,7 @@ class PositionProfit(Model):
     mark_price: Decimal | None
     realised: Decimal
     unrealised: Decimal
+    funding: Decimal | None = None
     fees: Decimal
     net: Decimal
     opening: ProfitHolding | None = None
@@ -1332,6 +1376,7 @@ class ProfitTotals(Model):
 
     realised: Decimal
     unrealised: Decimal
+    funding: Decimal | None = None
     fees: Decimal
     liquidation: Decimal
     net: Decimal
