@@ -23,6 +23,11 @@ struct Leg {
   var contracts: Double
   var underlying: UnderlyingID = 0
   var life: Int64 = 30 * Duration64.day
+  var isPerpetual: Bool = false
+
+  static func perpetual(_ contracts: Double) -> Leg {
+    Leg(kind: .future, strike: 0, contracts: contracts, isPerpetual: true)
+  }
 
   static func future(_ contracts: Double, underlying: UnderlyingID = 0) -> Leg {
     Leg(kind: .future, strike: 0, contracts: contracts, underlying: underlying)
@@ -37,7 +42,8 @@ struct Leg {
   }
 
   var id: InstrumentID {
-    InstrumentID(underlying: underlying, kind: kind, expiry: Venue.start + life, strike: usd(strike))
+    guard !isPerpetual else { return InstrumentID(perpetualOf: underlying) }
+    return InstrumentID(underlying: underlying, kind: kind, expiry: Venue.start + life, strike: usd(strike))
       ?? InstrumentID(raw: 0)
   }
 }

@@ -14,6 +14,7 @@ extension NetworkTests {
     private static let schemas: [String: String] = [
       "instrument": "InstrumentEvent", "instrumentSnapshot": "InstrumentSnapshot", "measure": "Measure",
       "measureSnapshot": "MeasureSnapshot", "settlement": "SettlementEvent", "expiryGreeks": "ExpiryGreeks",
+      "perpetual": "PerpetualEvent", "perpetualGreeks": "PerpetualGreeks", "funding": "FundingEvent",
     ]
 
     private func start(at time: String = "2026-03-25T09:00:00Z", observers: Int = 0) throws -> Devnet {
@@ -81,6 +82,25 @@ extension NetworkTests {
         #expect(Set(events.map { $0.data["underlying"].text }) == ["BTC"])
         try expectDescribed(events)
       }
+    }
+
+    /// Programs of release 0.6.0 need an expiry in the events that they know.
+    @Test func aPerpetualHasEventsOfItsOwn() throws {
+      let devnet = try start()
+      defer { devnet.tearDown() }
+      let stream = try Subscription(devnet.socket(0), "topics=instruments,greeks,funding&underlying=BTC")
+      var events = try stream.read { $0.name == "perpetualGreeks" }
+      #expect(events.flatMap { $0.data["perpetuals"].list }.map { $0["name"].text } == ["BTC-PERP"])
+      #expect(events.last?.data["instruments"].list.map { $0["instrument"].text } == ["BTC-PERP"])
+      events += try stream.read { $0.name == "funding" }
+      let funding = try #require(events.last?.data)
+      #expect(funding["instrument"].text == "BTC-PERP" && (funding["amount"].decimal ?? 0) > 0, "\(funding)")
+      try change("halt BTC-PERP", on: devnet)
+      events += try stream.read { $0.name == "perpetual" }
+      #expect(events.last?.data["state"].text == "halted")
+      let dated = events.filter { ["instrument", "expiryGreeks"].contains($0.name) }
+      #expect(dated.allSatisfy { $0.data["expiry"].text.hasPrefix("2026-") })
+      try expectDescribed(events)
     }
 
     @Test func theLibrarySeesAHaltAnExpiryAndItsSettlement() async throws {

@@ -25,6 +25,8 @@ extension NetworkTests {
       try page.expect("Positions, P&L and Greeks", /P&L from 2026-03-25T09:00:00Z to\s/)
       try page.expect("Positions, P&L and Greeks", /,closingPosition,BTC-22APR26-110000-C,-2\.000,\d/)
       try page.expect("Positions, P&L and Greeks", /EXPIRY +DELTA.*\nBTC 22APR26\s/)
+      try page.expect("Perpetuals", /BTC-PERP +buy +100500 +1 +\S+/)
+      try page.expect("Perpetuals", /funding +0\.\d{4}% in 8 h/)
       try page.expect("Portfolio margin", /BTC-22APR26 +-2\s/)
       try page.expect("Portfolio margin", /BTC-22APR26-100000-C +1 +7000\s/)
     }

@@ -138,6 +138,24 @@ import Testing
     #expect(ExpiryOutlook(portfolio) == nil)
   }
 
+  @Test func `A perpetual is never the next expiry, and has no curve at expiry`() throws {
+    let venue = try Venue([.perpetual(-5)])
+    let portfolio = try #require(venue.house.portfolio(of: venue.account))
+    let outlook = AccountOutlook(portfolio, pause: {})
+    #expect(venue.house.nextExpiry(of: venue.account) == nil && outlook.expiry == nil)
+    #expect(outlook.moves.map(\.expiry) == [nil] && outlook.moves.map(\.atExpiry) == [[]])
+  }
+
+  @Test func `A perpetual outlasts the expiry of its hedge, and follows the index until then`() throws {
+    let venue = try Venue([future(5, life: Self.hour), .perpetual(-5)], clockRate: Self.fastClock)
+    let portfolio = try #require(venue.house.portfolio(of: venue.account))
+    let curve = try #require(AccountOutlook(portfolio, pause: {}).moves.first)
+    #expect(curve.expiry == Self.expiry && Set(curve.atExpiry.map(\.value)).count == 1)
+    let outlook = try predict(venue)
+    #expect(outlook.expiry.time == Self.expiry && outlook.greeksAfter.map(\.delta) == [-5 * Self.oneContract])
+    try expectComesTrue(outlook, in: venue)
+  }
+
   @Test func `An expiry can be more than a year away`() throws {
     let year = 365 * Duration64.day
     let outlook = try predict(Venue([future(5, life: 2 * year), future(-5, life: 3 * year)]))
