@@ -90,7 +90,7 @@ found_the_network() {
   done
   until_true 60 has_instruments
 }
-has_instruments() { inside novation query instrument --json | grep -c '"ETH-'; }
+has_instruments() { inside novation query instrument --kind option --json | grep -c '"ETH-'; }
 
 # invite FROM TO carries a new invitation from one host to another, and stays on that.
 invite() {

@@ -52,8 +52,11 @@ struct UnderlyingSurvey {
     clearing.trading.tables.instruments.forEach { id, _, record in
       let place = Int(id.underlying)
       guard id.expiry > marketTime, listed.indices.contains(place) else { return }
-      // No clock reaches a perpetual's expiry, so only its state says that it has ended.
-      guard !id.isPerpetual || !record.state.hasExpired else { return }
+      if id.isPerpetual {
+        // A genesis lists one for every underlying, so it must not close a market that never had prices for some of them.
+        let wasPriced = clearing.market.oracle.tables.feeds[FeedKey(id.underlying)] != nil
+        guard wasPriced, !record.state.hasExpired else { return }
+      }
       if id.kind != .future || listed[place].byExpiry[id.expiry] == nil { listed[place].byExpiry[id.expiry] = id }
       if record.state != .halted, record.state != .cancelOnly { listed[place].isAnyAdmitted = true }
     }

@@ -183,7 +183,8 @@ public struct Devnet: Sendable {
       (file.time, file.clockStart, file.clockRate) = (
         modelGenesis.time, modelGenesis.clockStart, modelGenesis.clockRate
       )
-      file.instruments = modelGenesis.instruments
+      let hasPerpetuals = ProtocolRules(version: options.protocolVersion).hasPerpetuals
+      file.instruments = modelGenesis.instruments.filter { hasPerpetuals || !InstrumentName.isPerpetual($0.name) }
     }
     if let shard: GenesisFile = options.shardGenesis {
       file = shard
