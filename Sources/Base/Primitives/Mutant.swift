@@ -43,7 +43,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Exits and amendments.
   case restingOrdersBlockExit, unfilledStopVanishes, amendedTotalIgnoresFills
   case exitOutlivesPosition, targetChasesMark, attemptCancelsPartner, triggeredOrderRestsThroughMark
-  case anyKeyRenewsLease, leaseTakesStop
+  case anyKeyRenewsLease, leaseTakesStop, reducingComboIgnoresLegs
   // Carried surfaces.
   case surfaceNotCarried, doubtedSurfaceCarried, carriedSurfaceNeedsNoReserve, carriedSurfaceNeverOverdue
   case carriedOptionTornUpEarly

@@ -146,6 +146,8 @@ public let newestProtocolVersion: ProtocolVersion = 7
   @inlinable public var leasesBelongToKeys: Bool { includes(7) }
   /// AMEND-2: an amendment changes only what it names, and can name a trigger.
   @inlinable public var amendsNamedTerms: Bool { includes(7) }
+  /// SPREAD-1, SPREAD-7: a combo needs no leg with the ratio 1, and its orders can be reduce-only.
+  @inlinable public var extendsCombos: Bool { includes(7) }
   /// CUSTODY-13: deposits above a daily amount wait, so that a quorum can stop them.
   @inlinable public var delaysLargeDeposits: Bool { includes(7) }
 

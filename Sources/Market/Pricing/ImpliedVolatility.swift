@@ -20,6 +20,16 @@ extension Black76 {
     if call == floor { return 0 }
     return ImpliedSearch(call: call, forward: forward, strike: strike).solve()
   }
+
+  /// The same as an annual volatility in 1e-9, for an option with this much time left. Nil also for the intrinsic value.
+  public static func impliedVolatility(
+    _ kind: OptionKind, price: Price, forward: Price, strike: Price, nanoseconds: Int64
+  ) -> Int64? {
+    guard let total = impliedTotalVolatility(kind, price: price, forward: forward, strike: strike),
+      let annual = volatility(totalVolatility: total, nanoseconds: nanoseconds), annual > 0
+    else { return nil }
+    return annual
+  }
 }
 
 /// One search: what is looked for and the scale of its 128-bit numbers.

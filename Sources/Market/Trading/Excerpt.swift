@@ -86,6 +86,21 @@ extension Trading {
     return novate(deal, in: &market).takerFee
   }
 
+  /// The same for a combo, whose price is divided among its legs as that of a firm quote is. Nil if it cannot be divided.
+  public mutating func supposeComboTrade(
+    of lots: Quantity, in combo: InstrumentIndex, at price: Price, by account: AccountIndex,
+    in market: inout MarketState
+  ) -> Amount? {
+    guard let legs = market.marks[combo].combo?.legs, let prices = legPrices(legs, price, in: market) else {
+      return nil
+    }
+    var fees: Amount = 0
+    for (leg, price) in zip(legs, prices) {
+      fees += supposeTrade(of: lots * leg.ratio, in: leg.number, at: price, by: account, in: &market)
+    }
+    return fees
+  }
+
   /// Lets an order rest without matching it, even if it crosses the book.
   public mutating func supposeOrder(_ order: PlaceOrder, of account: AccountID, in market: inout MarketState) {
     let id = market.log.takeOrderNumber()

@@ -1,4 +1,4 @@
-// Combos: rules SPREAD-1 to SPREAD-6.
+// Combos: rules SPREAD-1 to SPREAD-7.
 
 package import Clearing
 package import Primitives
@@ -64,12 +64,13 @@ extension Model {
 
   /// The smallest quantity that is whole in every leg, if these make a combo.
   func lot(_ legs: [ComboLeg]) throws(Rejection) -> Quantity {
+    func divisor(_ a: Int64, _ b: Int64) -> Int64 { b == 0 ? a : divisor(b, a % b) }
     let ids = legs.map(\.instrument)
     guard (2...8).contains(legs.count), ids == Set(ids).sorted(), !ids.contains(where: { isCombo($0) }),
       Set(ids.map { underlying($0) }).count == 1, legs.allSatisfy({ $0.ratio != 0 && (-10...10).contains($0.ratio) }),
-      legs.contains(where: { abs($0.ratio) == 1 }), legs[0].ratio > 0
+      legs.reduce(0, { divisor($0, abs($1.ratio)) }) == 1, legs[0].ratio > 0,
+      protocolRules.extendsCombos || legs.contains(where: { abs($0.ratio) == 1 })
     else { throw Rejection(.badTerms) }
-    func divisor(_ a: Int64, _ b: Int64) -> Int64 { b == 0 ? a : divisor(b, a % b) }
     var lot: Quantity = 1
     for leg in legs {
       guard let instrument = state.instruments[leg.instrument], !instrument.state.isOver else {
@@ -162,7 +163,7 @@ extension Model {
   func side(_ leg: ComboLeg, _ side: Side) -> Side { leg.ratio > 0 ? side : side == .buy ? .sell : .buy }
 
   /// Marks, and what is missing to the price on the legs with ratio 1, then on any, as far as their bands go, and then as far as
-  /// prices do; nil if they do not.
+  /// prices do; nil if they do not. Without a ratio of 1, two legs share what each of these two rounds leaves.
   func legPrices(_ legs: [ComboLeg], _ price: Price) -> [Price]? {
     var prices = legs.map { state.values[$0.instrument]?.mark ?? 0 }
     func missing() -> Int64 { price / 1_000 - zip(legs, prices).reduce(0) { $0 + $1.0.ratio * $1.1 } }
@@ -174,11 +175,34 @@ extension Model {
         let (least, most) = tradable(legs[place].instrument)
         prices[place] = min(max(least, wanted), most)
       }
+      if single.isEmpty, missing() != 0 {
+        prices = shared(missing(), legs, prices, legs.map { tradable($0.instrument) }) ?? prices
+      }
     }
     for place in order {
       prices[place] = min(max(0, prices[place] + missing() / legs[place].ratio), Self.maxPrice / 1_000)
     }
+    if single.isEmpty, missing() != 0 {
+      prices = shared(missing(), legs, prices, legs.map { _ in (0, Self.maxPrice / 1_000) }) ?? prices
+    }
     return missing() == 0 ? prices.map { $0 * 1_000 } : nil
+  }
+
+  /// One leg moves by 1, -1, 2, -2 and so on up to 10, until another can take exactly the rest.
+  private func shared(_ missing: Int64, _ legs: [ComboLeg], _ prices: [Price], _ bounds: [(Price, Price)]) -> [Price]? {
+    for step in (1...10).flatMap({ (size: Int64) in [size, -size] }) {
+      for one in legs.indices {
+        for other in legs.indices where other != one {
+          var moved = prices
+          moved[one] += step
+          let rest = missing - step * legs[one].ratio
+          moved[other] += rest / legs[other].ratio
+          let isWithin = [one, other].allSatisfy { bounds[$0].0 <= moved[$0] && moved[$0] <= bounds[$0].1 }
+          if isWithin, rest % legs[other].ratio == 0 { return moved }
+        }
+      }
+    }
+    return nil
   }
 
   /// Nil if a leg would trade beyond its band.
@@ -205,6 +229,18 @@ extension Model {
           combo: taker.instrument, price: price, quantity: lots, takerSide: taker.side, legs: trades)))
     taker.remaining -= lots
     state.outcome.fills += trades.map { report($0) }
+  }
+
+  // MARK: SPREAD-7
+
+  /// The whole lots of a combo that close a position in every leg.
+  func closableLegs(_ order: Order) -> Quantity {
+    let lots = legs(order.instrument).map { (leg: ComboLeg) -> Quantity in
+      let held = state.position(order.account, leg.instrument).quantity
+      return max(0, side(leg, order.side) == .buy ? -held : held) / abs(leg.ratio)
+    }
+    let lot = state.instruments[order.instrument]?.lot ?? 1
+    return (lots.min() ?? 0) / lot * lot
   }
 
   // MARK: SPREAD-5
@@ -329,12 +365,16 @@ extension Model {
       remove(order, .margin)
       return true
     }
+    if order.reduceOnly, closableLegs(order) == 0 {
+      remove(order, .reduceOnly)
+      return true
+    }
     guard allowed(order) > 0 else {
       withdrawQuotes(order)
       return true
     }
     var taker = order
-    taker.remaining = min(order.remaining, allowed(order))
+    taker.remaining = min(order.remaining, allowed(order), order.reduceOnly ? closableLegs(order) : .max)
     let most = taker.remaining
     var (fills, limits) = (0, [Most]())
     var answer = takeLegs(&taker, &fills, &limits)

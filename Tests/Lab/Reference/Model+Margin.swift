@@ -357,7 +357,8 @@ extension Model {
     let isReducing = isExit || stillClosable(order.side, order.instrument, before) >= order.quantity
     let mayBeOld = isReducing && !protocolRules.tradesOnlyOnUsablePrices
     guard age <= (mayBeOld ? 10 : 3) * Self.second else { throw Rejection(.stalePrice) }
-    if order.reduceOnly || isRestricted(order.instrument.underlying)
+    let closesLegs = protocolRules.extendsCombos && isCombo(order.instrument) && onlyCloses(order, before)
+    if order.reduceOnly && !closesLegs || isRestricted(order.instrument.underlying)
       || state.instruments[order.instrument]?.state == .reduceOnly, !isReducing
     {
       throw Rejection(.notReducing)

@@ -88,7 +88,7 @@ extension Model {
   package mutating func tradable(_ maker: Order, _ most: Quantity) -> Quantity {
     var lots = most
     if maker.reduceOnly || isRestricted(maker.instrument.underlying) {
-      lots = min(lots, closable(maker))
+      lots = min(lots, isCombo(maker.instrument) ? closableLegs(maker) : closable(maker))
       guard lots > 0 else {
         remove(maker, .reduceOnly)
         return 0

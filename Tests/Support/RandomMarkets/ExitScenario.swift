@@ -1,5 +1,5 @@
-// Scripts for exits, stops and take-profits (REDUCE-1 to REDUCE-6), entries (TRIG-5) and leases (Q3). The engine runs beside the
-// model, and rolls each block back once.
+// Scripts for exits, stops and take-profits (REDUCE-1 to REDUCE-6, SPREAD-7), entries (TRIG-5) and leases (Q3). The engine runs
+// beside the model, and rolls each block back once.
 
 import Clearing
 import Governance
@@ -10,6 +10,7 @@ public enum ExitScenario: CaseIterable, Sendable {
   case collateralised, linkedOffer, restingBesideBracket, amendedExit, bidAboveBand
   case gap, wideSpread, loneBid, haltAndAuction, closedByHand, reversal, refusal, liquidation, ownEnd
   case nextPosition, fallingTarget, untradedTarget, entryBeyondMark, deadQuoter, absentOwner
+  case takenCombo, sweptCombo
 
   /// The first expectation that fails.
   public func violation(version: ProtocolVersion = newestProtocolVersion) -> String? {
@@ -45,6 +46,8 @@ public enum ExitScenario: CaseIterable, Sendable {
     case .entryBeyondMark: script.entryBeyondMark()
     case .deadQuoter: script.deadQuoter()
     case .absentOwner: script.absentOwner()
+    case .takenCombo: script.comboBeyondItsLegs(isSwept: false)
+    case .sweptCombo: script.comboBeyondItsLegs(isSwept: true)
     }
     return market.fault
   }
@@ -434,5 +437,30 @@ private struct ExitScript {
     market.run(2)
     market.run(1, at: usd(97_000))
     market.expect(held == 0, "a stop outlasts the lease, and then only closes")
+  }
+
+  /// Alice offers 3 futures against 10 calls, and then closes 4 of the calls by themselves. Her order meets either Bob's
+  /// order for the combo, or Carol's orders for the legs.
+  func comboBeyondItsLegs(isSwept: Bool) {
+    let call = market.instrument(.call, strike: usd(100_000))
+    let combo = InstrumentID(combo: 1, of: 0)
+    send(.createCombo([ComboLeg(instrument: future, ratio: 3), ComboLeg(instrument: call, ratio: -10)]))
+    // Neither ratio divides the distance to the mark.
+    let price = 3 * market.mark(future) - 10 * market.mark(call) - usd(100) - 1_000
+    func order(_ side: Side, reduceOnly: Bool = false) -> Action {
+      .place(PlaceOrder(instrument: combo, side: side, quantity: 1_000, price: price, reduceOnly: reduceOnly))
+    }
+    market.act(bob, order(.sell))
+    send(order(.buy))
+    send(order(.sell, reduceOnly: true))
+    market.trade(alice, 4_000, call, with: bob)
+    if isSwept {
+      market.order(carol, 5_000, future)
+      market.order(carol, -20_000, call)
+    } else {
+      market.act(bob, order(.buy))
+    }
+    market.expect(held == 1_200 && market.lots(alice, call) == 0, "the combo ends with its first leg")
+    market.expect(resting.isEmpty, "the rest of the order goes")
   }
 }

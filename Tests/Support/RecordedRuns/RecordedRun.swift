@@ -36,6 +36,7 @@ public struct RecordedRun {
     case "committee": drive = try CommitteeRun(&settings).play
     case "world", "books", "interchain", "resumption", "correction": drive = try SimulationRun(&settings).play
     case "shard": drive = try ShardRun(&settings).play
+    case "combos": drive = try ComboRun(&settings).play
     default:
       drive = try InputFile(run: description).read().play
       return

@@ -35,12 +35,42 @@ extension ExpiryMarket {
 }
 
 extension ClearingHouse {
-  /// Nil if there is no such option or future, or no price of it. A combo has none of its own: see its legs.
+  /// Nil if there is no such instrument, or no price of it.
   public func greeks(_ id: InstrumentID) -> InstrumentGreeks? {
-    guard let record = trading.tables.instruments[id], !record.state.hasExpired,
-      let expiry = market.expiryMarket(FeedKey(id.underlying, id.expiry))
+    id.isCombo ? greeks(ofCombo: id) : expiryMarket(of: id)?.greeks(id)
+  }
+
+  /// The annual volatility, in 1e-9, at which an option is worth this price. Nil for any other instrument, and for a price
+  /// that no volatility gives.
+  public func impliedVolatility(of id: InstrumentID, at price: Price) -> Int64? {
+    guard !id.isCombo, let kind = id.kind, kind.isOption, let expiry = expiryMarket(of: id) else { return nil }
+    return Black76.impliedVolatility(
+      kind == .call ? .call : .put, price: price, forward: expiry.forward, strike: id.strike,
+      nanoseconds: expiry.horizon)
+  }
+
+  private func expiryMarket(of id: InstrumentID) -> ExpiryMarket? {
+    guard let record = trading.tables.instruments[id], !record.state.hasExpired else { return nil }
+    return market.expiryMarket(FeedKey(id.underlying, id.expiry))
+  }
+
+  /// The sums over its legs. A combo ends with the leg that expires first, so it has that leg's forward and time.
+  private func greeks(ofCombo id: InstrumentID) -> InstrumentGreeks? {
+    guard let legs = trading.tables.combos[id]?.legs else { return nil }
+    let ofLegs = legs.compactMap { greeks($0.instrument) }
+    guard ofLegs.count == legs.count, var combo = ofLegs.min(by: { $0.instrument.expiry < $1.instrument.expiry })
     else { return nil }
-    return expiry.greeks(id)
+    combo.instrument = id
+    combo.volatility = 0
+    let figures: [WritableKeyPath<TheoreticalPrice, Int64>] = [
+      \.price, \.delta, \.gamma, \.vega, \.vegaPerPoint, \.thetaPerYear, \.thetaPerDay,
+    ]
+    for figure in figures {
+      var sum: Int128 = 0
+      for (leg, ofLeg) in zip(legs, ofLegs) { sum += Int128(leg.ratio) * Int128(ofLeg.values[keyPath: figure]) }
+      combo.values[keyPath: figure] = Int64(clamping: sum)
+    }
+    return combo
   }
 
   /// Nil if there is no such account.

@@ -64,6 +64,7 @@ extension ClearingHouse {
 
   /// Every combo, ascending.
   public func combos() -> [ComboView] { trading.combos(in: market) }
+  public func combo(_ id: InstrumentID) -> ComboView? { trading.combo(id, in: market) }
   /// The rules in force, by underlying.
   public var listingRules: [ListingRule] { trading.listingRules }
   /// Lots held long over all instruments.
@@ -84,6 +85,11 @@ extension ClearingHouse {
   public func orderNumbers(of id: AccountID) -> [OrderID] { trading.orderNumbers(of: id, in: market) }
   /// The best `depth` levels of each side; nil if there is no such instrument.
   public func book(_ id: InstrumentID, depth: Int) -> BookView? { trading.book(id, depth: depth, in: market) }
+
+  /// The same, and for a combo also what the books of its legs offer.
+  public func tradableBook(_ id: InstrumentID, depth: Int) -> BookView? {
+    trading.tradableBook(id, depth: depth, in: market)
+  }
 
   /// Every book with orders, of instruments and combos, ascending by identity.
   public func books(where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [BookView] {

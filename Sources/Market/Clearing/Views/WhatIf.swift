@@ -46,7 +46,7 @@ extension AccountExcerpt {
     for (place, trade) in question.trades.enumerated() {
       let (number, price) = try terms(of: trade, by: account)
       judge?.judge(trade, at: price, place: place, in: &house)
-      fees += house.trading.supposeTrade(of: trade.lots, in: number, at: price, by: account, in: &house.market)
+      fees += try suppose(trade, in: number, at: price, by: account)
     }
     for (place, order) in question.orders.enumerated() {
       let resting = try terms(of: order, by: account)
@@ -67,13 +67,16 @@ extension AccountExcerpt {
   /// Margin is no fault, because the point is to see it. Only the limits that keep sums from overflowing are checked here.
   private func terms(of trade: WhatIf.Trade, by account: AccountIndex) throws(WhatIfFault) -> (InstrumentIndex, Price) {
     let id = trade.instrument
-    guard !id.isCombo, let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
+    guard let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
     try requireMayHold(id, account)
     guard let markPerLot = house.market.marks[number].mark else { throw .noPrice(id) }
     let price = trade.price ?? markPerLot * Limits.pricePerLot
-    guard (0...Limits.maxPrice).contains(price), price.isMultiple(of: Limits.pricePerLot) else { throw .badPrice(id) }
-    guard trade.lots != 0, trade.lots.magnitude <= Limits.maxOrderQuantity.magnitude,
-      house.market.portfolios[account].grossLots + Int64(trade.lots.magnitude) <= Limits.maxAccountLots,
+    guard price.magnitude <= Limits.maxPrice.magnitude, price.isMultiple(of: Limits.pricePerLot),
+      id.isCombo || price >= 0
+    else { throw .badPrice(id) }
+    let weight = house.market.marks[number].weight
+    guard trade.lots != 0, trade.lots.magnitude <= (Limits.maxOrderQuantity / weight).magnitude,
+      house.market.portfolios[account].grossLots + Int64(trade.lots.magnitude) * weight <= Limits.maxAccountLots,
       house.market.portfolios.hasRoom(account)
     else { throw .badQuantity(id) }
     return (number, price)
@@ -83,7 +86,6 @@ extension AccountExcerpt {
     let id = order.instrument
     guard let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
     guard house.market.marks[number].mark != nil else { throw .noPrice(id) }
-    if id.isCombo, house.market.portfolios.isCollateralised(account) { throw .noInstrument(id) }
     try requireMayHold(id, account)
     let weight = house.market.marks[number].weight
     guard (1...Limits.maxOrderQuantity).contains(order.lots),
@@ -96,6 +98,18 @@ extension AccountExcerpt {
     return PlaceOrder(instrument: id, side: order.side, quantity: order.lots, price: order.price)
   }
 
+  /// Returns the fees.
+  private mutating func suppose(
+    _ trade: WhatIf.Trade, in number: InstrumentIndex, at price: Price, by account: AccountIndex
+  ) throws(WhatIfFault) -> Amount {
+    guard trade.instrument.isCombo else {
+      return house.trading.supposeTrade(of: trade.lots, in: number, at: price, by: account, in: &house.market)
+    }
+    let fees = house.trading.supposeComboTrade(of: trade.lots, in: number, at: price, by: account, in: &house.market)
+    guard let fees else { throw .badPrice(trade.instrument) }
+    return fees
+  }
+
   private mutating func suppose(_ move: WhatIf.Move) throws(WhatIfFault) {
     guard Int(move.underlying) < house.market.terms.underlyings.count, WhatIf.spotRange.contains(move.spot),
       move.volatility.magnitude <= WhatIf.volatilityMax.magnitude, (0...WhatIf.timeMax).contains(move.time)
@@ -105,6 +119,7 @@ extension AccountExcerpt {
   }
 
   private func requireMayHold(_ id: InstrumentID, _ account: AccountIndex) throws(WhatIfFault) {
+    if id.isCombo, house.market.portfolios.isCollateralised(account) { throw .noInstrument(id) }
     do { try house.market.portfolios.requireMayHold(id, account) } catch { throw .perpetualNeedsMargin(id) }
   }
 

@@ -40,7 +40,8 @@ struct WhatIfJudge {
     // A mark need not be on a tick, and that should not refuse a trade at the mark.
     var onTick = order
     if trade.price == nil, let tick = source.trading.tables.instruments[trade.instrument]?.tick {
-      onTick.price = max(tick, price - price % tick)
+      onTick.price = price - price % tick
+      if !trade.instrument.isCombo { onTick.price = max(tick, onTick.price) }
     }
     judge(order, withTermsOf: onTick, fills: true, as: .trade(place), in: &excerpt)
   }

@@ -1,4 +1,4 @@
-// Combos: several contracts that trade together or not at all (rules SPREAD-1 to SPREAD-6).
+// Combos: several contracts that trade together or not at all (rules SPREAD-1 to SPREAD-7).
 
 public import Ledger
 public import Primitives
@@ -41,12 +41,39 @@ extension ComboLeg {
     if legs.contains(where: { $0.ratio == 0 || $0.ratio.magnitude > UInt64(Limits.maxComboRatio) }) {
       return "Ratios must be from 1 to \(Limits.maxComboRatio), positive or negative."
     }
-    if !legs.contains(where: { $0.ratio.magnitude == 1 }) { return "One leg must have the ratio 1 or -1." }
+    if commonFactor(of: legs) > 1 { return "The ratios must have no common divisor." }
     if first.ratio < 0 {
       return "The first leg by contract must be bought: reverse all signs and sell the combo instead."
     }
     return nil
   }
+
+  /// The greatest common divisor of the ratios, which is at least 1.
+  public static func commonFactor(of legs: [ComboLeg]) -> Int64 {
+    max(1, legs.reduce(0) { greatestCommonDivisor($0, Int64(clamping: $1.ratio.magnitude)) })
+  }
+
+  /// Whether the ratio is 1 or -1. Before protocol version 7, every combo has such a leg.
+  public var isUnit: Bool { ratio.magnitude == 1 }
+
+  /// The smallest multiple of a combo's `lot` at which this leg trades in whole multiples of `legLot`. Neither may
+  /// exceed `Limits.maxOrderQuantity`, so that the result fits.
+  public func comboLot(from lot: Quantity, legLot: Quantity) -> Quantity {
+    let lotForLeg = legLot / max(1, greatestCommonDivisor(legLot, Int64(clamping: ratio.magnitude)))
+    return lot / max(1, greatestCommonDivisor(lot, lotForLeg)) * lotForLeg
+  }
+}
+
+/// Euclid's algorithm, for numbers that are not negative.
+private func greatestCommonDivisor(_ first: Int64, _ second: Int64) -> Int64 {
+  var dividend = first
+  var divisor = second
+  while divisor != 0 {
+    let remainder = dividend % divisor
+    dividend = divisor
+    divisor = remainder
+  }
+  return dividend
 }
 
 /// The legs of a combo; its tick, lot and volume are in its instrument record.

@@ -8,7 +8,7 @@ public struct InstrumentGreeks: Hashable, Sendable {
   public var instrument: InstrumentID
   /// Index, forward or expected settlement price (MARK-1) that it is valued on.
   public var forward: Price
-  /// A year, in 1e-9, at its strike; 0 for a future.
+  /// A year, in 1e-9, at its strike; 0 for a future and a combo.
   public var volatility: Int64
   /// Left to the expiry, nanoseconds of market time; 0 for a perpetual.
   public var remaining: Int64

@@ -185,6 +185,8 @@ public struct BookLevelView: Hashable, Sendable {
   public var quantity: Quantity
   /// The first in time first. It is the book's own memory, which is copied when that changes.
   public var orders: ArraySlice<BookOrder>
+  /// The part of `quantity` that comes from the books of a combo's legs. It is not in `orders`.
+  public var implied: Quantity = 0
 
   package init(price: Price, quantity: Quantity, orders: ArraySlice<BookOrder>) {
     self.price = price
@@ -455,10 +457,13 @@ public struct ComboView: Hashable, Sendable {
   public var bestAsk: Price?
   public var impliedBid: Price?
   public var impliedAsk: Price?
+  /// Of the latest trade.
+  public var lastPrice: Price?
 
   package init(
     id: InstrumentID, legs: [ComboLeg], tick: Price, lot: Quantity, volume: Int64, markPrice: Price? = nil,
-    bestBid: Price? = nil, bestAsk: Price? = nil, impliedBid: Price? = nil, impliedAsk: Price? = nil
+    bestBid: Price? = nil, bestAsk: Price? = nil, impliedBid: Price? = nil, impliedAsk: Price? = nil,
+    lastPrice: Price? = nil
   ) {
     self.id = id
     self.legs = legs
@@ -470,5 +475,6 @@ public struct ComboView: Hashable, Sendable {
     self.bestAsk = bestAsk
     self.impliedBid = impliedBid
     self.impliedAsk = impliedAsk
+    self.lastPrice = lastPrice
   }
 }

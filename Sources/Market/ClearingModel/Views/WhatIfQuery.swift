@@ -4,7 +4,7 @@ public import Primitives
 
 /// Trades that happen now, orders that come to rest now, then a move of prices.
 public struct WhatIf: Hashable, Sendable {
-  /// Bought (positive) or sold lots of an instrument.
+  /// Bought (positive) or sold lots of an instrument. Those of a combo become positions in its legs.
   public struct Trade: Hashable, Sendable {
     public var instrument: InstrumentID
     public var lots: Quantity
@@ -82,7 +82,7 @@ public struct WhatIf: Hashable, Sendable {
 public enum WhatIfFault: Error, Hashable, Sendable {
   case noAccount
   case tooManyItems
-  /// Not listed, expired, or a combo where a position is meant.
+  /// Not listed, expired, or a combo for a fully collateralised account.
   case noInstrument(InstrumentID)
   /// There is no mark yet.
   case noPrice(InstrumentID)

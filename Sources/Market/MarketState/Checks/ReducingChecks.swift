@@ -30,7 +30,7 @@ extension MarketState {
   }
 
   /// Whether the order is for a combo, and together with the account's resting orders for it only closes held legs.
-  func onlyClosesLegs(_ order: Hypothesis, of account: AccountIndex) -> Bool {
+  public func onlyClosesLegs(_ order: Hypothesis, of account: AccountIndex) -> Bool {
     guard let combo = marks[order.instrument].combo else { return false }
     let side: Side = order.lots > 0 ? .buy : .sell
     let ordered = portfolios.lots(account, order.instrument).open(side) + abs(order.lots)

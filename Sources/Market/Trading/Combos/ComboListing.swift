@@ -15,7 +15,7 @@ extension Trading {
   public mutating func createCombo(
     _ legs: [ComboLeg], account: AccountIndex, in market: inout MarketState
   ) throws(Rejection) {
-    let lot = try comboLot(of: legs)
+    let lot = try comboLot(of: legs, in: market)
     guard let firstLeg = legs.first, let tick = smallestTick(of: legs) else { throw Rejection(.badTerms) }
     guard tables.instruments.count < Limits.maxInstruments else { throw Rejection(.limitReached) }
     guard !hasCombo(of: legs) else { throw Rejection(.alreadyListed) }
@@ -37,19 +37,22 @@ extension Trading {
 
   /// The smallest quantity of a combo that is a whole number of lots in every leg. Throws unless the legs form a valid
   /// combo of instruments that have not expired.
-  func comboLot(of legs: [ComboLeg]) throws(Rejection) -> Quantity {
-    guard ComboLeg.fault(in: legs) == nil else { throw Rejection(.badTerms) }
+  func comboLot(of legs: [ComboLeg], in market: MarketState) throws(Rejection) -> Quantity {
+    guard Self.formCombo(legs, in: market) else { throw Rejection(.badTerms) }
     var lot: Quantity = 1
     for leg in legs {
       guard let record = tables.instruments[leg.instrument], !record.state.hasExpired else {
         throw Rejection(.unknownInstrument)
       }
-      let lotForLeg = record.lot / greatestCommonDivisor(record.lot, Int64(leg.ratio.magnitude))
-      // This is the least common multiple. Both factors are at most `maxOrderQuantity`, so the product fits.
-      lot = lot / greatestCommonDivisor(lot, lotForLeg) * lotForLeg
+      lot = leg.comboLot(from: lot, legLot: record.lot)
       guard lot <= Limits.maxOrderQuantity else { throw Rejection(.badTerms) }
     }
     return lot
+  }
+
+  private static func formCombo(_ legs: [ComboLeg], in market: MarketState) -> Bool {
+    guard market.era.rules.extendsCombos else { return EarlierRules.formCombo(legs) }
+    return ComboLeg.fault(in: legs) == nil
   }
 
   private func smallestTick(of legs: [ComboLeg]) -> Price? {
@@ -113,16 +116,4 @@ extension Trading {
     delist(number, in: &market)
     market.emit(.comboRetired(id))
   }
-}
-
-/// Euclid's algorithm. The result is at least 1, so that it is safe to divide by.
-private func greatestCommonDivisor(_ first: Int64, _ second: Int64) -> Int64 {
-  var dividend = first
-  var divisor = second
-  while divisor != 0 {
-    let remainder = dividend % divisor
-    dividend = divisor
-    divisor = remainder
-  }
-  return max(1, dividend)
 }

@@ -45,7 +45,11 @@ extension Trading {
       cancelOrder(order.id, record, .margin, in: &market)
       return true
     }
-    var lotsMax = record.remaining
+    var lotsMax = record.reduceOnly ? reducibleComboLots(record, order.account, number, in: market) : record.remaining
+    guard lotsMax > 0 else {
+      cancelOrder(order.id, record, .reduceOnly, in: &market)
+      return true
+    }
     if record.quote, let protectionLimit = protectedLots(record, in: market) { lotsMax = min(lotsMax, protectionLimit) }
     guard lotsMax > 0 else {
       pullQuotes(ProtectionKey(record.account, record.instrument.underlying), order.account, in: &market)

@@ -7,6 +7,9 @@ import MarketState
 import Primitives
 
 extension Trading {
+  /// `impliedSteps` ends once it has gone through this many fills, because each one makes every later look at a book dearer.
+  private static var impliedOrdersMax: Int { 64 }
+
   /// What a combo costs (`buy`) or brings (`sell`) at the best prices of its legs. It is nil if a leg is not open or
   /// has no order. `limits` caps orders that give less than they show.
   func impliedPrice(
@@ -35,23 +38,50 @@ extension Trading {
     return true
   }
 
-  /// The lots of the taker's remainder that the best prices of all legs can fill, in whole lots of the combo. It is
-  /// zero if one of those prices is outside its band.
-  func impliedLots(_ legs: [LiveCombo.Leg], for taker: Taker, in market: MarketState) -> Quantity {
-    var lots = taker.remaining
+  /// How many of the `wanted` lots the best prices of all legs can fill, in whole lots of the combo. It is zero if one of
+  /// those prices is outside its band.
+  func impliedLots(
+    _ number: InstrumentIndex, _ side: Side, wanted: Quantity, within limits: [OrderLimit], in market: MarketState
+  ) -> Quantity {
+    guard let legs = market.marks[number].combo?.legs else { return 0 }
+    var lots = wanted
     for leg in legs {
       var shown: Quantity = 0
       var makers = 0
-      while makers < Limits.maxComboMakers, let order = restingOrder(for: leg, taker.side, after: makers)?.order {
+      while makers < Limits.maxComboMakers,
+        let order = restingOrder(for: leg, side, after: makers, within: limits)?.order
+      {
         shown += order.shown
         makers += 1
       }
       lots = min(lots, shown / Int64(leg.ratio.magnitude))
     }
-    lots -= lots % max(1, record(of: taker.instrument, in: market).lot)
+    lots -= lots % max(1, record(of: number, in: market).lot)
     guard lots > 0, market.terms.trading.hasBand else { return lots }
-    let prices = legs.map { restingOrder(for: $0, taker.side, after: 0)?.price ?? 0 }
+    let prices = legs.map { restingOrder(for: $0, side, after: 0, within: limits)?.price ?? 0 }
     return areInBand(legs, prices, in: market) ? lots : 0
+  }
+
+  /// What an order on this side would get from the legs' books, step by step and best price first. After each step, the
+  /// orders that it would have filled are capped, so that the next step sees what is behind them. Steps can have equal prices.
+  func impliedSteps(_ number: InstrumentIndex, _ side: Side, in market: MarketState) -> [(price: Price, lots: Quantity)]
+  {
+    var steps: [(price: Price, lots: Quantity)] = []
+    var limits: [OrderLimit] = []
+    while limits.count < Self.impliedOrdersMax, let price = impliedPrice(number, side, within: limits, in: market) {
+      let lots = impliedLots(number, side, wanted: Limits.maxOrderQuantity, within: limits, in: market)
+      guard lots > 0 else { break }
+      steps.append((price, lots))
+      for leg in market.marks[number].combo?.legs ?? [] {
+        var wanted = lots * Int64(leg.ratio.magnitude)
+        while wanted > 0, let order = restingOrder(for: leg, side, after: 0, within: limits)?.order {
+          let taken = min(wanted, order.shown)
+          limits.append(OrderLimit(order: order.id, lots: order.shown - taken))
+          wanted -= taken
+        }
+      }
+    }
+    return steps
   }
 
   /// The order at a leg's best price that the combo order being matched meets after `skipped` others.

@@ -37,7 +37,7 @@ extension Trading {
     _ taker: inout Taker, reportsFills: Bool, in market: inout MarketState
   ) -> ImpliedMatchOutcome {
     guard let combo = market.marks[taker.instrument].combo else { return .unavailable }
-    let lots = impliedLots(combo.legs, for: taker, in: market)
+    let lots = impliedLots(taker.instrument, taker.side, wanted: taker.remaining, within: comboLimits, in: market)
     guard lots > 0 else { return .unavailable }
 
     var plan: [LegFill] = []

@@ -12,6 +12,7 @@
 //   wide on both sides as its vega gives (BAND-1).
 // - Until the risk rules of version 5 begin, a forced sale pays the taker's fee (ForcedSales.swift).
 // - Before version 7 a trigger knows nothing of the position that it guards (SingleFiring.swift, MarketStops.swift and
-//   TriggerUpgrade.swift), and a dead man's switch belongs to the whole account (AccountLeases.swift).
+//   TriggerUpgrade.swift), and a dead man's switch belongs to the whole account (AccountLeases.swift). A combo needs a
+//   leg with the ratio 1 (UnitLegs.swift), and its orders cannot be reduce-only.
 
 enum EarlierRules {}

@@ -13,7 +13,11 @@ extension Trading {
   ) -> Quantity {
     var lots = wanted
     if record.reduceOnly || market.terms.controls.restricts(record.instrument.underlying) {
-      lots = min(lots, Self.reducibleLots(record, maker.account, instrument, in: market))
+      let reducible =
+        record.instrument.isCombo
+        ? reducibleComboLots(record, maker.account, instrument, in: market)
+        : Self.reducibleLots(record, maker.account, instrument, in: market)
+      lots = min(lots, reducible)
       guard lots > 0 else {
         cancelOrder(maker.id, record, .reduceOnly, in: &market)
         return 0

@@ -67,7 +67,7 @@ extension Trading {
 
   /// Looks up the legs, which must be open and have fresh prices (RFQ-1).
   private func package(of legs: [ComboLeg], in market: MarketState) throws(Rejection) -> Package {
-    var package = Package(legs: [], lot: try packageLot(of: legs), weight: 0)
+    var package = Package(legs: [], lot: try packageLot(of: legs, in: market), weight: 0)
     for leg in legs {
       let number = try requireTradableOffBook(leg.instrument, in: market).number
       package.legs.append((number, leg.ratio))
@@ -76,8 +76,8 @@ extension Trading {
     return package
   }
 
-  private func packageLot(of legs: [ComboLeg]) throws(Rejection) -> Quantity {
-    guard legs.count == 1, let leg = legs.first else { return try comboLot(of: legs) }
+  private func packageLot(of legs: [ComboLeg], in market: MarketState) throws(Rejection) -> Quantity {
+    guard legs.count == 1, let leg = legs.first else { return try comboLot(of: legs, in: market) }
     guard leg.ratio == 1, !leg.instrument.isCombo else { throw Rejection(.badTerms) }
     guard let record = tables.instruments[leg.instrument] else { throw Rejection(.unknownInstrument) }
     return record.lot

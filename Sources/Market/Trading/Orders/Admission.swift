@@ -105,7 +105,11 @@ extension Trading {
     }
     let isReducing = isExit || market.portfolios.lots(account, number).closable(order.side) >= order.quantity
     guard market.permitsOrder(on: standing, isReducing: isReducing) else { throw Rejection(.stalePrice) }
-    if !isReducing, order.reduceOnly || mustReduce { throw Rejection(.notReducing) }
+    if !isReducing, mustReduce { throw Rejection(.notReducing) }
+    // A combo that closes its legs may be reduce-only, but it is margined as any combo is (SPREAD-7).
+    if !isReducing, order.reduceOnly, !reducesEveryLeg(order, account, number, in: market) {
+      throw Rejection(.notReducing)
+    }
     guard market.portfolios.hasRoom(account) else { throw Rejection(.tooLarge) }
     if !isReducing {
       let grossLots = market.portfolios[account].grossLots + order.quantity * market.marks[number].weight

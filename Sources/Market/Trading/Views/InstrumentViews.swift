@@ -58,6 +58,11 @@ extension Trading {
     market.marks.sorted(market.marks.combos).compactMap { combo($0, in: market) }
   }
 
+  /// Nil unless the combo is listed.
+  public func combo(_ id: InstrumentID, in market: MarketState) -> ComboView? {
+    market.marks.numbers[id].flatMap { combo($0, in: market) }
+  }
+
   private func combo(_ number: InstrumentIndex, in market: MarketState) -> ComboView? {
     let id = market.marks[number].id
     guard let legs = tables.combos[id]?.legs, let record = tables.instruments[id] else { return nil }
@@ -66,7 +71,7 @@ extension Trading {
       id: id, legs: legs, tick: record.tick, lot: record.lot, volume: record.volume,
       markPrice: market.marks[number].price, bestBid: orderBooks[number, .buy].best,
       bestAsk: orderBooks[number, .sell].best, impliedBid: impliedPrice(number, .sell, in: market),
-      impliedAsk: impliedPrice(number, .buy, in: market))
+      impliedAsk: impliedPrice(number, .buy, in: market), lastPrice: record.volume > 0 ? record.lastPrice : nil)
   }
 
   /// Brings the changing fields of a view up to date. Returns false if the instrument is no longer listed.

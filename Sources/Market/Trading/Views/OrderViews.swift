@@ -48,6 +48,15 @@ extension Trading {
     return BookView(instrument: id, bids: bids, asks: asks)
   }
 
+  /// Like `book`, but a combo's levels also have what the books of its legs offer (SPREAD-5).
+  public func tradableBook(_ id: InstrumentID, depth: Int, in market: MarketState) -> BookView? {
+    guard let own = book(id, depth: depth, in: market), let number = market.marks.numbers[id] else { return nil }
+    guard id.isCombo else { return own }
+    let bids = own.bids.adding(implied: impliedSteps(number, .sell, in: market)).sorted { $0.price > $1.price }
+    let asks = own.asks.adding(implied: impliedSteps(number, .buy, in: market)).sorted { $0.price < $1.price }
+    return BookView(instrument: id, bids: Array(bids.prefix(max(0, depth))), asks: Array(asks.prefix(max(0, depth))))
+  }
+
   /// Every book that has orders, those of combos included, ascending by identity.
   public func books(where isWanted: (InstrumentID) -> Bool = { _ in true }, in market: MarketState) -> [BookView] {
     var ids: [InstrumentID] = []
@@ -80,6 +89,20 @@ extension BookSide {
     levels.suffix(max(0, depth)).reversed().map {
       BookLevelView(price: $0.price, quantity: $0.shown, orders: $0.queue)
     }
+  }
+}
+
+extension [BookLevelView] {
+  /// New levels go to the end.
+  fileprivate func adding(implied steps: [(price: Price, lots: Quantity)]) -> [BookLevelView] {
+    var levels = self
+    for step in steps {
+      let index = levels.firstIndex { $0.price == step.price } ?? levels.count
+      if index == levels.count { levels.append(BookLevelView(price: step.price, quantity: 0, orders: [])) }
+      levels[index].quantity += step.lots
+      levels[index].implied += step.lots
+    }
+    return levels
   }
 }
 

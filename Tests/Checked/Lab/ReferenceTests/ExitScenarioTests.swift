@@ -24,6 +24,11 @@ import Testing
     #expect(scenario.violation() == nil)
   }
 
+  @Test(arguments: [ExitScenario.takenCombo, .sweptCombo])
+  func `SPREAD-7: a reduce-only combo flips no leg`(scenario: ExitScenario) {
+    #expect(scenario.violation() == nil)
+  }
+
   @Test(arguments: [ExitScenario.deadQuoter, .absentOwner])
   func `Q3: a lease ends its own key's orders, and no stop`(scenario: ExitScenario) {
     #expect(scenario.violation() == nil)

@@ -223,6 +223,7 @@ extension Mutant {
     case .triggeredOrderRestsThroughMark: .script { ExitScenario.entryBeyondMark.violation() }
     case .anyKeyRenewsLease: .script { ExitScenario.deadQuoter.violation() }
     case .leaseTakesStop: .script { ExitScenario.absentOwner.violation() }
+    case .reducingComboIgnoresLegs: .script { ExitScenario.takenCombo.violation() }
     case .bandNarrowerThanTick: .scripted(.narrowBand)
     case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)

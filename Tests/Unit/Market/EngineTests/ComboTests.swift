@@ -31,7 +31,7 @@ import Wire
     for legs in [
       [], [leg(low, 1)], [leg(high, 1), leg(low, -1)], [leg(low, 1), leg(low, 1)], [leg(low, -1), leg(high, 1)],
       [leg(low, 1), leg(high, 0)], [leg(low, 1), leg(high, 11)], [leg(low, 1), leg(high, .min)],
-      [leg(low, 2), leg(high, -2)], [leg(low, 2), leg(high, -3)], [leg(low, 1), leg(ether, 1)],
+      [leg(low, 2), leg(high, -2)], [leg(low, 4), leg(high, -6)], [leg(low, 1), leg(ether, 1)],
       [leg(low, 1), leg(combo, 1)],
     ] { #expect(create(market, legs) == .badTerms, "\(legs)") }
     #expect(create(market, [leg(Market.option(99_000), 1), leg(low, -1)]) == .unknownInstrument)
