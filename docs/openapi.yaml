@@ -544,7 +544,7 @@ paths:
       operationId: getInstrument
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
-      summary: "One instrument"
+      summary: "One instrument, or a combo without a proof"
       parameters:
         - $ref: "#/components/parameters/InstrumentName"
         - $ref: "#/components/parameters/Consistency"
@@ -685,7 +685,7 @@ paths:
       operationId: getBook
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
-      summary: "The order book of an instrument, best price first"
+      summary: "The order book of an instrument, best price first. A combo's includes what its legs' books offer"
       parameters:
         - $ref: "#/components/parameters/InstrumentName"
         - $ref: "#/components/parameters/Depth"

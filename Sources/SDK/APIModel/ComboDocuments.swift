@@ -76,6 +76,24 @@ extension ComboDocument {
   }
 }
 
+extension InstrumentDocument {
+  /// A combo in the form of a contract. `legs` are the views of its legs, and `book` has its best tradable prices. Nobody
+  /// holds a combo, so it has no open interest.
+  public init(_ combo: ComboView, legs: [InstrumentView], book: BookView?, underlyings: [UnderlyingTerms]) {
+    // A combo takes orders only while all its legs are open (SPREAD-2).
+    let state: InstrumentState = legs.allSatisfy { $0.state == .open } ? .open : .cancelOnly
+    let expiry = legs.filter { !$0.id.isPerpetual }.map(\.expiry).min()
+    self.init(
+      id: String(combo.id.raw), name: InstrumentName.format(combo.id, underlyings: underlyings), kind: "combo",
+      underlying: underlyings.symbol(of: combo.id.underlying), strike: nil, expiry: expiry.map { ISO8601.format($0) },
+      state: String(describing: state), tick: money(combo.tick), lot: lots(combo.lot),
+      markPrice: combo.markPrice.map(money), index: legs.first?.index.map(money),
+      bestBid: book?.bids.first.map { money($0.price) }, bestAsk: book?.asks.first.map { money($0.price) },
+      lastPrice: combo.lastPrice.map(money), volume: lots(combo.volume), openInterest: lots(0), settlementPrice: nil,
+      auction: nil, legs: combo.legs.map { ComboLegDocument($0, underlyings: underlyings) })
+  }
+}
+
 extension TradeDocument {
   public init(
     _ trade: TradeEvent, of combo: InstrumentID? = nil, height: Height, time: Timestamp, underlyings: [UnderlyingTerms]

@@ -173,7 +173,11 @@ extension TimeInForce {
 extension BookDocument {
   public init(_ view: BookView, name: String, at point: ReadPoint) {
     func levels(_ side: [BookLevelView]) -> [Level] {
-      side.map { Level(price: money($0.price), quantity: lots($0.quantity), orders: $0.orders.count) }
+      side.map {
+        Level(
+          price: money($0.price), quantity: lots($0.quantity), orders: $0.orders.count,
+          implied: $0.implied > 0 ? lots($0.implied) : nil)
+      }
     }
     self.init(
       instrument: name, bids: levels(view.bids), asks: levels(view.asks), height: point.height,

@@ -22,7 +22,7 @@ extension RejectionCode {
     case .badAmount:
       "Give an amount above zero. For a payment from an account, `novation query margin NAME` shows how much can leave it."
     case .notReducing:
-      "`novation query position NAME` shows the position. Open orders that would close it also count, unless the order is reduce-only and can trade now (from protocol version 6). `novation status` shows whether the underlying is reduce-only."
+      "`novation query position NAME` shows the position. Open orders that would close it also count, unless the order is reduce-only and can trade now (from protocol version 6). A combo must close every leg beside such orders (from version 7). `novation status` shows whether the underlying is reduce-only."
     case .wouldCross: "Use a price that does not cross the book. Only an order without post-only may take liquidity."
     case .limitReached:
       "Cancel what is no longer needed, or send less at a time. The figures are under 'Limits' in docs/spec/market/clearing/parameters.md."

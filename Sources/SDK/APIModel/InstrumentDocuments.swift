@@ -4,11 +4,11 @@ public struct InstrumentDocument: Codable, Sendable {
   /// The 64-bit instrument ID of transactions, in decimal.
   public var id: IntegerText
   public var name: String
-  /// One of future, perpetual, call or put.
+  /// One of future, perpetual, call or put. Only a request for a combo by its name gives combo.
   public var kind: String
   public var underlying: String
   @Nullable public var strike: DecimalText?
-  /// Null for a perpetual.
+  /// Null for a perpetual. A combo has that of the leg which expires first.
   @Nullable public var expiry: TimeText?
   /// One of open, pending, auction, postOnly, reduceOnly, cancelOnly, halted, settling or settled.
   public var state: String
@@ -27,6 +27,8 @@ public struct InstrumentDocument: Codable, Sendable {
   @Nullable public var settlementPrice: DecimalText?
   /// The running call `auction`, with its indicative result.
   @Nullable public var auction: AuctionDocument?
+  /// Only for a combo. Its best prices include what the books of these legs offer.
+  public var legs: [ComboLegDocument]?
 }
 
 /// A call auction, and what it would trade if it ended now.
@@ -82,6 +84,8 @@ public struct BookDocument: Codable, Sendable {
     public var quantity: DecimalText
     /// Number of orders.
     public var orders: Int
+    /// The part of the quantity that the books of a combo's legs offer; absent if there is none. It counts as no order.
+    public var implied: DecimalText?
   }
 
   public var instrument: String

@@ -79,7 +79,8 @@ public struct GreeksDocument: Codable, Sendable {
   /// Present only in an account's Greeks.
   public var quantity: DecimalText?
   public var price: DecimalText
-  /// Index or forward, the volatility of a year at the strike, and days to the expiry (0 for a perpetual).
+  /// Index or forward, the volatility of a year at the strike, and days to the expiry (0 for a perpetual). A combo has the
+  /// volatility 0, and the forward and days of the leg which expires first.
   public var forward: DecimalText
   public var volatility: DecimalText
   public var days: DecimalText

@@ -18,7 +18,7 @@ public struct Spread: Sendable {
   /// The entered ratios divided by the listed ones. It is never zero.
   private let factor: Int64
 
-  /// Far above any real ratio. It keeps the search for the common factor from overflowing.
+  /// Far above any real ratio. It keeps the common factor, and what is multiplied by it, from overflowing.
   private static let ratioMax: Int64 = 1_000_000
 
   /// Throws unless the legs are a multiple of one contract or of a valid combo.
@@ -31,12 +31,7 @@ public struct Spread: Sendable {
     guard Set(sorted.map(\.instrument)).count == sorted.count else {
       throw Self.invalid("Each instrument must appear once.")
     }
-    // One listed ratio is 1, so the smallest entered ratio is the common factor.
-    let smallest = sorted.reduce(Self.ratioMax) { min($0, abs($1.ratio)) }
-    guard sorted.allSatisfy({ $0.ratio.isMultiple(of: smallest) }) else {
-      throw Self.invalid("Every ratio must be a multiple of the smallest, so that one leg has the ratio 1.")
-    }
-    let factor = first.ratio < 0 ? -smallest : smallest
+    let factor = first.ratio.signum() * ComboLeg.commonFactor(of: sorted)
     let listed = sorted.map { ComboLeg(instrument: $0.instrument, ratio: $0.ratio / factor) }
     guard !listed.contains(where: \.instrument.isCombo) else {
       throw Self.invalid("A combo cannot be a leg: name its contracts.")

@@ -78,10 +78,12 @@ public struct TradeAction: Sendable {
   /// The receipt and amendments use that combo's own side, quantity and price.
   public static func place(
     _ side: Side, _ quantity: FixedDecimal, ofLegs legs: [(instrument: String, ratio: Int)], at price: FixedDecimal,
-    timeInForce: TimeInForce = .goodTillCancelled, postOnly: Bool = false, clientID: UInt64? = nil
+    timeInForce: TimeInForce = .goodTillCancelled, postOnly: Bool = false, reduceOnly: Bool = false,
+    clientID: UInt64? = nil
   ) -> TradeAction {
     let order = place(
-      side, quantity, of: "", at: price, timeInForce: timeInForce, postOnly: postOnly, clientID: clientID)
+      side, quantity, of: "", at: price, timeInForce: timeInForce, postOnly: postOnly, reduceOnly: reduceOnly,
+      clientID: clientID)
     var members: [String: JSONValue] = order.document.object ?? [:]
     members["instrument"] = nil
     members["legs"] = .array(legs.map { ["instrument": .string($0.instrument), "ratio": text($0.ratio)] })

@@ -1,21 +1,23 @@
 package import APIModel
 public import FoundationEssentials
 
-/// The terms of an option, a future or a perpetual.
+/// The terms of an option, a future, a perpetual or a combo.
 public struct Contract: Sendable, Hashable {
-  /// Future, perpetual, call or put.
+  /// Future, perpetual, call, put or combo.
   public enum Kind: String, Sendable {
     case future
     case perpetual
     case call
     case put
+    /// Only a request for it by name gives one. It expires with its first leg.
+    case combo
   }
 
   /// Such as `BTC-27MAR26-100000-C`.
   public let name: String
   /// Such as `BTC`.
   public let underlying: String
-  /// Future, perpetual, call or put.
+  /// Future, perpetual, call, put or combo.
   public let kind: Kind
   /// In market time. A perpetual never expires, and has `Date.distantFuture`.
   public let expiry: Date

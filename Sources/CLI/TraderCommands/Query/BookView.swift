@@ -15,12 +15,15 @@ struct BookView {
   private let height: UInt64
   private let bids: [Entry]
   private let asks: [Entry]
+  /// Says whether a combo's book includes what the books of its legs offer.
+  private var note: String?
 
   init(levels book: BookDocument) {
     instrument = book.instrument
     height = book.height
     bids = book.bids.map { Entry(price: $0.price, quantity: $0.quantity) }
     asks = book.asks.map { Entry(price: $0.price, quantity: $0.quantity) }
+    if (book.bids + book.asks).contains(where: { $0.implied != nil }) { note = "includes what the legs' books offer" }
   }
 
   init(orders book: OrderBookReadDocument) {
@@ -28,11 +31,13 @@ struct BookView {
     height = book.height
     bids = book.bids.map { Entry(price: $0.price, quantity: $0.quantity, order: $0.order) }
     asks = book.asks.map { Entry(price: $0.price, quantity: $0.quantity, order: $0.order) }
+    if instrument.contains("-COMBO-") { note = "without --orders, the book also has what the legs' books offer" }
   }
 
   func render(_ style: Style) -> String {
     let body = bids.isEmpty && asks.isEmpty ? "no orders\n" : table.render(style: style)
-    return style(.bold, printable(instrument)) + "\n" + body + style(.dim, "at height \(height), local") + "\n"
+    let footer = [note, "at height \(height), local"].compactMap(\.self).map { style(.dim, $0) + "\n" }
+    return style(.bold, printable(instrument)) + "\n" + body + footer.joined()
   }
 
   private var table: TextTable {

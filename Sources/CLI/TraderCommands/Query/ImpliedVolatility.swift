@@ -29,7 +29,6 @@ struct ImpliedVolatility {
 
   /// Annual, in 1e-9. Nil for a price that no volatility gives.
   func of(_ kind: OptionKind, strike: Price, at price: Price) -> Int64? {
-    Black76.impliedTotalVolatility(kind, price: price, forward: forward, strike: strike)
-      .flatMap { Black76.volatility(totalVolatility: $0, nanoseconds: horizon) }
+    Black76.impliedVolatility(kind, price: price, forward: forward, strike: strike, nanoseconds: horizon)
   }
 }

@@ -92,7 +92,7 @@ struct OptionChain {
   ) -> OptionChainDocument.Contract {
     func volatility(at price: String?) -> String? {
       guard let price = Decimal.parse(price ?? "", scale: Decimal.moneyScale),
-        let volatility = implied?.of(option.kind == "call" ? .call : .put, strike: strike, at: price), volatility > 0
+        let volatility = implied?.of(option.kind == "call" ? .call : .put, strike: strike, at: price)
       else { return nil }
       return Decimal.format(volatility, scale: 9)
     }

@@ -28,6 +28,11 @@ enum MarketView {
       table.add([.init(row.name), state] + figures.map { .init(decimal: $0) } + [.init(row.expiry ?? "never")])
     }
     return table.render(style: style)
+      + instruments.compactMap(\.legs).map { printable("legs: " + text(of: $0)) + "\n" }.joined()
+  }
+
+  private static func text(of legs: [ComboLegDocument]) -> String {
+    legs.map { "\($0.ratio) \($0.instrument)" }.joined(separator: ", ")
   }
 
   static func funding(_ funding: FundingRateDocument, _ style: Style) -> String {
@@ -49,9 +54,8 @@ enum MarketView {
       .init("IMPLIED BID", .exactMoney), .init("IMPLIED ASK", .exactMoney),
     ])
     for combo in combos {
-      let legs = combo.legs.map { "\($0.ratio) \($0.instrument)" }.joined(separator: ", ")
       let prices = [combo.markPrice, combo.bestBid, combo.bestAsk, combo.impliedBid, combo.impliedAsk]
-      table.add([.init(combo.name), .init(legs)] + prices.map { .init(decimal: $0) })
+      table.add([.init(combo.name), .init(text(of: combo.legs))] + prices.map { .init(decimal: $0) })
     }
     return table.render(style: style)
   }

@@ -24,7 +24,7 @@ struct ComboCommand: AsyncParsableCommand {
       commandName: "create", abstract: "Create the order book for a spread or other combo.",
       discussion: """
         For example, a call spread: --leg BTC-27MAR26-100000-C:1 --leg BTC-27MAR26-110000-C:-1. A combo has 2 to \
-        8 legs on one underlying, with ratios of at most 10, one of which must be 1. The network lists it with its \
+        8 legs on one underlying, with ratios of at most 10 and no common divisor. The network lists it with its \
         first leg bought: futures come before calls and puts, then the earlier expiry, then the lower strike. Other \
         signs are refused here, because the name would stand for the opposite; `combo place --leg` trades them. \
         Creating a combo is public; orders in it can be sealed.

@@ -16,8 +16,8 @@ extension OrderCommand.Place {
     }
     if !instrument.isEmpty { throw ValidationError("Give either --instrument or --leg.") }
     try leg.validate(fewest: 2)
-    if volatility != nil || reduceOnly == true || triggers.isWaiting {
-      throw ValidationError("A combo takes no --volatility, --reduce-only, --stop or --take-profit.")
+    if volatility != nil || triggers.isWaiting {
+      throw ValidationError("A combo takes no --volatility, --stop or --take-profit.")
     }
   }
 

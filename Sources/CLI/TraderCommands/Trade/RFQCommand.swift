@@ -62,9 +62,6 @@ struct RFQCommand: AsyncParsableCommand {
       let listedSide = spread.listed(side: side == .buy ? .buy : .sell)
       let listedPrice = try spread.listed(price: price.value)
       let listedQuantity = try spread.listed(quantity: quantity.value)
-      guard listedPrice > 0 || leg.count > 1 else {
-        throw CommandFailure(.failed, "nothing was signed: the price of a single contract must be above zero")
-      }
       func unsignedQuote(at time: Timestamp) -> FirmQuote {
         FirmQuote(
           chain: terms.chain, maker: maker, signer: opened.publicKey, taker: account, legs: spread.listedLegs,
@@ -73,9 +70,10 @@ struct RFQCommand: AsyncParsableCommand {
           expiry: time.saturatingAdding(TimeSpan.parse(valid) ?? 0))
       }
       let draft = unsignedQuote(at: Clock.wall)
+      try await FirmQuoteForm(of: draft, terms: terms).check(at: socket.api, timeout: timeout.timeout.duration)
       try await farPrice.priceGuard(strictness, at: socket.api, terms: terms, timeout: timeout.timeout.duration)?
         .check([PriceLimit(binding: draft.side, legs: draft.legs, at: draft.price)])
-      // The check may have waited for the node, which must not shorten the quote's life.
+      // The checks may have waited for the node, which must not shorten the quote's life.
       let now = Clock.wall
       var quote = unsignedQuote(at: now)
       quote.signature = try opened.signature(of: quote.signingBytes, lifetime: quote.expiry - now)

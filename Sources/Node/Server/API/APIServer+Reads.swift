@@ -115,24 +115,36 @@ extension APIServer {
 
   func instrument(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id = try instrumentID(context)
+    let options = try ReadOptions(request)
+    if id.isCombo, options.wantsProof {
+      throw APIError.malformed("a combo's answer has no proof", hint: "Ask without a proof, or for one of its legs.")
+    }
     return try await answer(
-      try ReadOptions(request),
+      options,
       { replica, point in
-        guard let view = replica.clearing.instrument(id) else { throw self.unlisted(id, in: replica) }
+        guard let instrument = self.document(of: id, in: replica.clearing) else { throw self.unlisted(id, in: replica) }
         return InstrumentReadDocument(
-          instrument: InstrumentDocument(view), height: point.height, stateRoot: point.stateRoot,
-          consistency: point.consistency)
+          instrument: instrument, height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
       }, proofs: { replica in RecordProofs.instrument(id, in: replica) })
   }
 
+  private func document(of id: InstrumentID, in clearing: borrowing ClearingHouse) -> InstrumentDocument? {
+    guard let combo = clearing.combo(id) else { return clearing.instrument(id).map { InstrumentDocument($0) } }
+    var legs: [InstrumentView] = []
+    for leg in combo.legs {
+      if let view = clearing.instrument(leg.instrument) { legs.append(view) }
+    }
+    return InstrumentDocument(combo, legs: legs, book: clearing.tradableBook(id, depth: 1), underlyings: underlyings)
+  }
+
   func book(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let (view, point) = try await bookView(request, context, depth: 20)
+    let (view, point) = try await bookView(request, context, depth: 20, withImplied: true)
     return APIResponse.json(BookDocument(view, name: name(view.instrument), at: point))
   }
 
   /// OB1: order by order, all of them unless a depth is given.
   func bookOrders(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
-    let (view, point) = try await bookView(request, context, depth: .max)
+    let (view, point) = try await bookView(request, context, depth: .max, withImplied: false)
     let book = OrderBookDocument(view, name: name(view.instrument))
     return APIResponse.json(
       OrderBookReadDocument(
@@ -142,7 +154,7 @@ extension APIServer {
 
   /// Texts are made of it by the caller, who does not stand in the node's way.
   private func bookView(
-    _ request: Request, _ context: BasicRequestContext, depth: Int
+    _ request: Request, _ context: BasicRequestContext, depth: Int, withImplied: Bool
   ) async throws -> (BookView, ReadPoint) {
     let id = try instrumentID(context)
     var depth = depth
@@ -153,9 +165,8 @@ extension APIServer {
       depth = value
     }
     return try await read(try ReadOptions(request)) { [depth] replica, point in
-      guard let view = replica.clearing.book(id, depth: depth) else {
-        throw self.unlisted(id, in: replica)
-      }
+      let view = withImplied ? replica.clearing.tradableBook(id, depth: depth) : replica.clearing.book(id, depth: depth)
+      guard let view else { throw self.unlisted(id, in: replica) }
       return (view, point)
     }
   }

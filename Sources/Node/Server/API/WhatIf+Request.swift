@@ -76,7 +76,8 @@ extension APIError {
     case .tooManyItems: self = WhatIf.tooMany
     case .noInstrument(let id):
       self = .malformed(
-        "\(name(id)) is not listed, has expired, or is a combo, which is held as its legs", hint: WhatIf.hint)
+        "\(name(id)) is not listed, has expired, or is a combo and the account is fully collateralised",
+        hint: WhatIf.hint)
     case .noPrice(let id): self = .malformed("\(name(id)) has no price yet", hint: "Retry in a second.")
     case .badQuantity(let id):
       self = .malformed(

@@ -96,7 +96,7 @@ extension NetworkTests {
     {
       let chosen = contracts.indices.shuffled(using: &random).prefix(Int.random(in: 2...4, using: &random)).sorted()
       var ratios = [1] + chosen.dropFirst().map { _ in [-2, -1, -1, 1, 2][Int(random.below(5))] }
-      if isInvalid { ratios = [2] + ratios.dropFirst().map { $0.signum() * 3 } }
+      if isInvalid { ratios = [2] + ratios.dropFirst().map { $0.signum() * 11 } }
       var mark = 0.0
       for (index, ratio) in zip(chosen, ratios) {
         var price: Double?

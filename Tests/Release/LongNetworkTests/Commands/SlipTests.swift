@@ -98,7 +98,7 @@ extension NetworkTests {
       let own = devnet.ask(["transfer", "--to", devnet.account("alice"), "--amount", "1"] + key)
       #expect(own.code == 1 && own.json["error"]["code"].text == "sameAccount", own.summary)
       for (legs, sentence) in [
-        (["\(future.name):2", "\(future.name)-100000-C:-3"], "ratio 1"),
+        (["\(future.name):2", "\(future.name)-100000-C:-11"], "from 1 to 10"),
         (["\(future.name):1", "ETH-1JAN30:1"], "underlying"),
       ] {
         let answer = devnet.ask(["combo", "create"] + legs.flatMap { ["--leg", $0] } + key)

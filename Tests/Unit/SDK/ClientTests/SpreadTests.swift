@@ -27,9 +27,17 @@ import Testing
     #expect(throws: CommandFailure.self) { try spread.legsToCreate(terms: terms, advice: "") }
   }
 
+  @Test func theCommonFactorNeedNotBeARatio() throws {
+    let spread = try Spread(legs(["-100-C": 20, "": -6]))
+    #expect(try spread.listedLegs == legs(["": 3, "-100-C": -10]))
+    #expect(spread.listed(side: .buy) == .sell)
+    #expect(try spread.listed(quantity: 1_000) == 2_000)
+    #expect(try spread.listed(price: -500 * Self.dollar) == 250 * Self.dollar)
+  }
+
   @Test func legsThatAreNoMultipleOfAComboAreRefused() throws {
     let cases: [KeyValuePairs<String, Int64>] = [
-      [:], ["-90-P": 2, "-100-P": -3], ["-90-P": 1, "-100-P": 0], ["-90-P": 1, "-90-P": -1],
+      [:], ["-90-P": 2, "-100-P": -11], ["-90-P": 1, "-100-P": 0], ["-90-P": 1, "-90-P": -1],
       ["-90-P": 1, "-100-P": 11],
       ["-90-P": .min, "-100-P": -1],
     ]
