@@ -37,6 +37,8 @@ final class Market {
   var leaders: [PublicKey] = []
   /// Otherwise a gap between two blocks stands for time in which the market ran.
   var detectsOutages = false
+  /// Lets a test follow the blocks of a step that makes several.
+  var afterBlock: ((Market) -> Void)?
 
   static func option(
     _ strike: Int64, _ kind: InstrumentKind = .call, underlying: UnderlyingID = 0, expiry: Timestamp = friday
@@ -114,6 +116,7 @@ final class Market {
       #expect(violations.isEmpty, "\(violations)")
     }
     if release { house.releaseBlock() }
+    afterBlock?(self)
   }
 
   /// Open orders and triggers that may only reduce.

@@ -138,10 +138,10 @@ extension NetworkTests {
       try #require(
         rows.map { $0["type"].text } == [
           "openingPosition", "openingCash", "openingEquity", "deposits", "transfers", "collateral", "realised",
-          "unrealisedChange", "fees", "liquidation", "closingPosition", "closingCash", "closingEquity",
+          "unrealisedChange", "funding", "fees", "liquidation", "closingPosition", "closingCash", "closingEquity",
         ])
-      #expect(try rows[2...9].reduce(0) { try $0 + sum($1["amount"]) } == sum(rows[12]["amount"]))
-      #expect(rows[12]["amount"] == profit["period"]["closing"]["equity"])
+      #expect(try rows[2...10].reduce(0) { try $0 + sum($1["amount"]) } == sum(rows[13]["amount"]))
+      #expect(rows[13]["amount"] == profit["period"]["closing"]["equity"])
       let (held, height) = (profit["positions"][0]["opening"], profit["period"]["opening"]["height"].integer)
       let figures = "0.040,\(held["markPrice"].text),\(held["value"].text)"
       let lines = try day.screen(command).split(separator: "\n").map(String.init)

@@ -32,7 +32,7 @@ extension NetworkTests {
         let path = try run("novation report daily --config $C --cut-off now --into $PWD/books --json").json["path"].text
         let report = try #require(JSON.parse(TemporaryFolder.contents(of: path + "/report.json")))
         let row = try #require(report["accounts"].list.first { $0["account"].text == alice })
-        #expect(TemporaryFolder.contents(of: path + "/accounts.csv").contains(",outageAddOn,payoutDebt\n"))
+        #expect(TemporaryFolder.contents(of: path + "/accounts.csv").contains(",outageAddOn,payoutDebt,funding\n"))
         return [row["closing"].text, row["payoutDebt"].text]
       }
 

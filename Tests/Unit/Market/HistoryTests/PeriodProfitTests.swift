@@ -105,8 +105,8 @@ private final class Desk {
     let present = try #require(found)
     return try stops.map { stop in
       let past = try history.reader.books(present, before: stop.time)
-      let valuer = stop.state.valuer(of: past.held, genesis: market.house.genesis)
-      return past.marked(by: try #require(valuer).mark)
+      let valuer = try #require(stop.state.valuer(of: past.held, genesis: market.house.genesis))
+      return past.marked(by: valuer.mark, total: valuer.fundingTotal)
     }
   }
 }

@@ -48,7 +48,8 @@ private struct Blotter {
   /// Alice's books at a cut-off, with the call of strike 90 at this mark.
   func books(before cutOff: Timestamp, mark: Int64 = 0) throws -> AccountBooks {
     let present = try history.reader.books(of: alice, holding: [Self.call(90)], since: 0)
-    return try history.reader.books(try #require(present), before: cutOff).marked { _ in mark * usd }
+    return try history.reader.books(try #require(present), before: cutOff).marked(
+      by: { _ in mark * usd }, total: { _ in .zero })
   }
 
   func contracts(before cutOff: Timestamp) throws -> Quantity {
@@ -75,7 +76,7 @@ private struct Blotter {
       opening: try blotter.books(before: 2 * minute, mark: 11), closing: try blotter.books(before: 3 * minute, mark: 15)
     )
     // She sells one that cost 10 for 14. Two that cost 20 were worth 22, and four that cost 46 are worth 60.
-    let expected = ProfitParts(realised: 4 * usd, unrealised: 12 * usd, fees: 2 * usd)
+    let expected = ProfitParts(realised: 4 * usd, unrealised: 12 * usd, funding: 0, fees: 2 * usd)
     #expect(try period.total == expected && period.parts(in: Blotter.call(90)) == expected)
     #expect(period.opening.cash == -21 * usd && period.opening.equity == usd)
     #expect(period.closing.cash == -45 * usd && period.closing.equity == 15 * usd && expected.net == 14 * usd)
@@ -117,6 +118,13 @@ private struct Blotter {
     #expect(try blotter.history.reader.journalStart() == 2 && blotter.contracts(before: 3 * minute) == 4)
     // Only those of block 4 stay: each side's position and account.
     #expect(entries > 4 && blotter.store.count(of: 22...22) == 4 && blotter.store.count(of: 21...21) == 1)
+  }
+
+  @Test func `Without a perpetual, the records have the bytes of release 0.6.0`() throws {
+    let store = try blotter().store
+    #expect(Set(store.entries(of: 5...5).values.map(\.count)) == [32])
+    #expect(Set(store.entries(of: 6...6).values.map(\.count)) == [56])
+    #expect(store.count(of: 16...19) == 0 && store.count(of: 24...26) == 0)
   }
 
   @Test(arguments: [false, true])

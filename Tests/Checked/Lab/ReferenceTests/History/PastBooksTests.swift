@@ -27,9 +27,7 @@ import Testing
       for view in views {
         let open = market.engine.account(view.account)?.positions.map(\.instrument) ?? []
         let present = try history.reader.books(of: view.account, holding: open, since: time)
-        let books = try history.reader.books(try #require(present), before: time).marked { id in
-          view.positions.first { $0.instrument == id }?.markPrice
-        }
+        let books = try history.reader.books(try #require(present), before: time).marked(as: view)
         #expect(books.held == view.positions.map(\.instrument) && books.cash == view.cash)
         #expect(books.held.map { books[$0].profit.quantity } == view.positions.map(\.quantity))
         #expect(books.equity == view.margin.equity || view.margin.mode == .fullyCollateralised)

@@ -39,8 +39,8 @@ struct RandomMarket {
   private var model: Model
   private var records: [RecordChange] = []
 
-  init(seed: UInt64, isSealing: Bool = false) {
-    let start = Differential(seed: seed, isSealing: isSealing)
+  init(seed: UInt64, isSealing: Bool = false, listsPerpetuals: Bool = false) {
+    let start = Differential(seed: seed, isSealing: isSealing, listsPerpetuals: listsPerpetuals)
     (engine, generator, model) = (start.engine, start.generator, start.model)
     var genesis = ClearingHouse(genesis: engine.genesis, chain: engine.chain, version: engine.rules.version)
     genesis.sealGenesis(into: &records)

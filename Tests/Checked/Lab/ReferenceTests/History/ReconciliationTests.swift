@@ -45,7 +45,7 @@ struct Follower {
       let position = try history.reader.position(of: view.account, in: held.instrument)
       let record = engine.market.portfolios.tables.positions[PositionKey(view.account, held.instrument)]
       try #require(record == PositionRecord(quantity: position.quantity, entry: position.cost))
-      unrealised += position.unrealised(at: held.markPrice)
+      unrealised += position.unrealised(at: held.markPrice) + position.unsettledFunding(at: held.fundingTotal)
       realised += position.realised
       if held.instrument.kind != .future { optionCost += position.cost }
     }
@@ -58,6 +58,13 @@ struct Follower {
     }
     try #require(profit.bookValue - optionCost == view.cash)
     if view.margin.mode != .fullyCollateralised { try #require(profit.bookValue + unrealised == view.margin.equity) }
+  }
+
+  /// All that the account has received.
+  func funding(of view: AccountView) throws -> Amount {
+    try view.positions.reduce(history.reader.profit(of: view.account).settledFunding) { sum, held in
+      try sum + history.reader.position(of: view.account, in: held.instrument).unsettledFunding(at: held.fundingTotal)
+    }
   }
 
   func checkOrders(_ engine: ClearingHouse) throws {
@@ -121,6 +128,23 @@ struct Follower {
     let fills = ["trade", "comboLeg", "negotiated", "liquidation", "transfer", "settlement"].map { "fill \($0)" }
     let origins = ["order", "quote", "trigger", "sealed", "liquidation"].map { "origin \($0)" }
     #expect(seen == Set(fills + origins + OrderEntry.State.allCases.map { "state \($0)" }))
+  }
+
+  @Test func `HISTORY-2, HISTORY-8: so do those of markets with perpetuals, whose funding sums to zero`() throws {
+    var hasFunded = false
+    for seed: UInt64 in TestVolume.first(4, of: Array(stride(from: 1, through: 19, by: 2))) {
+      var market = RandomMarket(seed: seed, isSealing: seed % 3 == 0, listsPerpetuals: true)
+      var follower = Follower(history: try market.history())
+      for _ in 0..<300 {
+        try follower.apply(market.step())
+        let views = market.accounts.compactMap { market.engine.account($0) }
+        for view in views { try follower.checkProfit(view, market.engine) }
+        let funding = try views.map(follower.funding)
+        try #require(funding.reduce(0, +) == 0, "seed \(seed)")
+        hasFunded = hasFunded || funding.contains { $0 != 0 }
+      }
+    }
+    #expect(hasFunded)
   }
 
   @Test(arguments: TestVolume.first(1, of: [2, 4, 5] as [UInt64]))

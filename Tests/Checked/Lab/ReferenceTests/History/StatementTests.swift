@@ -43,9 +43,10 @@ private struct Stop: TableVisitor {
   {
     var (books, engine) = (DayBooks(), cutOff.house)
     for record in newest.records { try books.load(record.table, key: record.key, value: record.value ?? []) }
-    for events in blocks[(opening?.blocks ?? 0)..<cutOff.blocks] { books.book(CashMovement.all(in: events)) }
-    for events in blocks[cutOff.blocks..<newest.blocks] { books.undo(events) }
+    for events in blocks[(opening?.blocks ?? 0)..<cutOff.blocks] { books.book(events) }
     let state = try cutOff.state()
+    var totals = state.fundingTotals
+    for events in blocks[cutOff.blocks..<newest.blocks] { books.undo(events, totals: &totals) }
     let valuer = try books.close(at: state, after: opening?.state(), genesis: engine.genesis)
     try books.forEachClient(at: state, valuer) { statement, margin in
       let found = engine.account(statement.account)
@@ -57,14 +58,15 @@ private struct Stop: TableVisitor {
       #expect(margin.initial == view.margin.initial && margin.maintenance == view.margin.maintenance)
       #expect(margin.outageAddOn == view.margin.outageAddOn)
     }
+    #expect(books.statements.reduce(0) { $0 + $1.funding } == 0)
     return books
   }
 
-  @Test(arguments: 1...6 as ClosedRange<UInt64>)
+  @Test(arguments: 1...9 as ClosedRange<UInt64>)
   func `REPORT-2: every cut-off of a random market has the engine's balances, positions and margins`(seed: UInt64)
     throws
   {
-    var market = RandomMarket(seed: seed, isSealing: seed == 6)
+    var market = RandomMarket(seed: seed, isSealing: seed == 6, listsPerpetuals: seed > 6)
     var (stops, blocks): ([Stop], [[Event]]) = ([], [])
     for count in 1...300 {
       blocks.append(market.step().events)
