@@ -4267,7 +4267,7 @@ components:
         price:
           $ref: "#/components/schemas/Decimal"
         forward:
-          description: "Index or forward, the volatility of a year at the strike, and days to the expiry (0 for a perpetual)."
+          description: "Index or forward, the volatility of a year at the strike, and days to the expiry (0 for a perpetual). A combo has the volatility 0, and the forward and days of the leg which expires first."
           $ref: "#/components/schemas/Decimal"
         volatility:
           $ref: "#/components/schemas/Decimal"
@@ -4527,7 +4527,7 @@ components:
         name:
           type: string
         kind:
-          description: "One of future, perpetual, call or put."
+          description: "One of future, perpetual, call or put. Only a request for a combo by its name gives combo."
           type: string
         underlying:
           type: string
@@ -4536,7 +4536,7 @@ components:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
         expiry:
-          description: "Null for a perpetual."
+          description: "Null for a perpetual. A combo has that of the leg which expires first."
           oneOf:
             - $ref: "#/components/schemas/Time"
             - type: "null"
@@ -4583,6 +4583,11 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Auction"
             - type: "null"
+        legs:
+          description: "Only for a combo. Its best prices include what the books of these legs offer."
+          type: array
+          items:
+            $ref: "#/components/schemas/ComboLeg"
     InstrumentEvent:
       description: "A listing, or a change of an option's or future's own state."
       type: object
@@ -4918,6 +4923,9 @@ components:
         orders:
           description: "Number of orders."
           type: integer
+        implied:
+          description: "The part of the quantity that the books of a combo's legs offer; absent if there is none. It counts as no order."
+          $ref: "#/components/schemas/Decimal"
     Link:
       type: object
       required: [link, packets, parcels, height, stateRoot, consistency, next]
@@ -7702,7 +7710,7 @@ components:
       required: [expiry, price, positions, height, time]
       properties:
         expiry:
-          description: "For a perpetual, the time at which it was settled."
+          description: "For a perpetual, the time at which it was settled. For a perpetual that a quorum has ended, the time of its settlement."
           $ref: "#/components/schemas/Time"
         price:
           description: "Of the underlying."
@@ -8771,6 +8779,9 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
+        fundingRate:
+          description: "Only for a listed perpetual: its rate in `/v1/funding`."
+          $ref: "#/components/schemas/Decimal"
         coverage:
           $ref: "#/components/schemas/Coverage"
         height:

@@ -68,6 +68,7 @@ struct TickerQuery: AsyncParsableCommand {
     add("best bid", money: ticker.bestBid)
     add("best ask", money: ticker.bestAsk)
     add("mark", money: ticker.markPrice)
+    facts.add("funding", ticker.fundingRate.map(FundingText.describe))
     let startsLate = ISO8601.parse(ticker.coverage.fromTime) ?? 0 > ISO8601.parse(ticker.from) ?? 0
     return facts.render(style: style) + (startsLate ? ticker.coverage.warning(lacking: "prices", style) : "")
   }

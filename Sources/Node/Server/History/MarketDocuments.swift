@@ -56,6 +56,8 @@ package struct TickerDocument: Codable, Sendable {
   @Nullable package var bestBid: DecimalText?
   @Nullable package var bestAsk: DecimalText?
   @Nullable package var markPrice: DecimalText?
+  /// Only for a listed perpetual: its rate in `/v1/funding`.
+  package var fundingRate: DecimalText?
   package let coverage: CoverageDocument
   package let height: UInt64
   package let stateRoot: HashText
@@ -64,6 +66,7 @@ package struct TickerDocument: Codable, Sendable {
 
 package struct SettlementPriceDocument: Codable, Sendable {
   /// For a perpetual, the time at which it was settled.
+  /// For a perpetual that a quorum has ended, the time of its settlement.
   package let expiry: TimeText
   /// Of the underlying.
   package let price: DecimalText
@@ -74,7 +77,8 @@ package struct SettlementPriceDocument: Codable, Sendable {
   package let time: TimeText
 
   init(_ settled: SettlementPrice) {
-    (expiry, price, positions) = (ISO8601.format(settled.expiry), money(settled.price), settled.positions)
+    let end = settled.expiry == InstrumentID.perpetualExpiry ? settled.time : settled.expiry
+    (expiry, price, positions) = (ISO8601.format(end), money(settled.price), settled.positions)
     (height, time) = (settled.height, ISO8601.format(settled.time))
   }
 }

@@ -18,6 +18,8 @@ struct MarketRoutes: Sendable {
     var instrument: InstrumentView?
     /// The answer for such an instrument, unless it has traded.
     var absence: APIError?
+    /// Nil unless it is a listed perpetual.
+    var funding: FundingView?
   }
 
   private static let pageSize: Int = Limits.maxTradesKept
@@ -134,7 +136,8 @@ struct MarketRoutes: Sendable {
           last: (last ?? listed?.lastPrice).map(money), change: day.map { money($0.close &- $0.open) },
           volume: lots(day?.volume ?? 0), turnover: money(day?.turnover ?? 0), trades: day?.trades ?? 0,
           bestBid: listed?.bestBid.map(money), bestAsk: listed?.bestAsk.map(money),
-          markPrice: listed?.markPrice.map(money), coverage: coverage(from: reader.coverage.start),
+          markPrice: listed?.markPrice.map(money), fundingRate: present.funding?.rate.text,
+          coverage: coverage(from: reader.coverage.start),
           height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
     }
   }
@@ -144,7 +147,9 @@ struct MarketRoutes: Sendable {
     let underlying: UnderlyingID
     var perpetual: InstrumentID?
     switch try series(context) {
-    case .index(let id): underlying = id
+    case .index(let id):
+      // The ending of a perpetual is no expiry, so only its own name finds it.
+      (underlying, page.until) = (id, min(page.until, InstrumentID.perpetualExpiry - 1))
     case .trades(let id) where id.isPerpetual: (underlying, perpetual) = (id.underlying, id)
     case .trades(let id):
       guard !id.isCombo else { throw APIError.notFound("a combo is not settled", hint: "Ask for one of its legs.") }
@@ -184,7 +189,9 @@ struct MarketRoutes: Sendable {
   private func present(_ series: PriceSeries, in replica: borrowing Replica, at point: ReadPoint) -> Present {
     guard case .trades(let id) = series else { return Present(point: point) }
     let view = replica.clearing.instrument(id)
-    return Present(point: point, instrument: view, absence: view == nil ? api.unlisted(id, in: replica) : nil)
+    return Present(
+      point: point, instrument: view, absence: view == nil ? api.unlisted(id, in: replica) : nil,
+      funding: replica.clearing.funding(of: id))
   }
 
   /// Waits until the index has the state that the request must see.

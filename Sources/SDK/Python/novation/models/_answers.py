@@ -1768,6 +1768,7 @@ class Ticker(Model):
     best_bid: Decimal | None
     best_ask: Decimal | None
     mark_price: Decimal | None
+    funding_rate: Decimal | None = None
     coverage: Coverage
     height: int = field(compare=False)
     state_root: str = field(compare=False)
