@@ -154,6 +154,8 @@ if ! has_python_packages; then
 fi
 has_vault_tools=yes
 deploy/dev/vault-tools.sh || has_vault_tools=''
+lacks_freqtrade=''
+[ "$*" != --release ] || deploy/dev/freqtrade-tools.sh || lacks_freqtrade=yes
 
 missing=()
 for row in "${installed[@]}" "${unpacked[@]}"; do
@@ -164,6 +166,7 @@ done
 has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the proof, quoting, swap and margin tests may skip")
 has_wheels || missing+=("the Python package's dependencies (pip, python3-venv): its tests skip")
 [ -n "$has_vault_tools" ] || missing+=("the packages of deploy/dev/vault-tools.sh (pip, python3-venv): the vault's tests skip")
+[ -z "$lacks_freqtrade" ] || missing+=("the packages of deploy/dev/freqtrade-tools.sh (pip, python3-venv): the freqtrade tests skip")
 [ ${#missing[@]} -gt 0 ] || exit 0
 
 if has apt-get; then

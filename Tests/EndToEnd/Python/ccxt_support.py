@@ -22,7 +22,10 @@ from novation.ccxt.pro import AsyncNovation
 T = TypeVar("T")
 
 # The methods that return a dict by symbol.
-_COLLECTIONS = ("load_markets", "tickers", "chain", "all_greeks", "bids_asks", "mark_prices", "interests", "fees")
+_COLLECTIONS = (
+    *("load_markets", "tickers", "chain", "all_greeks", "bids_asks", "mark_prices", "interests", "fees"),
+    *("funding_rates", "fetch_leverage_tiers"),
+)
 _CLIENT_IDS = itertools.count(time.time_ns() // 1000)
 
 
@@ -75,6 +78,15 @@ def validate(exchange: Any, method: str, result: Any) -> None:
             validators.test_open_interest(*arguments)
         elif "trading_fee" in method:
             validators.test_trading_fee(*arguments[:-1], row["symbol"], row)
+        elif method == "fetch_funding_rate_history":
+            validators.test_funding_rate_history(*arguments, row["symbol"])
+        elif "funding" in method:
+            assert set(row) == set((types.FundingRate if "rate" in method else types.FundingHistory).__annotations__), (
+                row
+            )
+        elif method.endswith("leverage_tiers"):
+            for tier in row if is_collection else [row]:
+                validators.test_leverage_tier(*arguments[:-1], tier)
         elif method.endswith("settlement_history"):
             # ccxt declares no structure. These are the keys that its venues have in common.
             assert set(row) >= {"info", "symbol", "price", "timestamp", "datetime"}, row

@@ -61,7 +61,7 @@ class Prices:
         self._thread.join()
 
     def _publish(self) -> None:
-        expiries = {row.expiry.isoformat() for row in self._client.instruments(underlying="BTC", kind="option")}
+        expiries = {row.document["expiry"] for row in self._client.instruments(underlying="BTC", kind="option")}
         while not self._is_over.wait(0.3):
             forward: dict[str, object] = {"forward": str(self.price), "volatilities": ["0.6"] * 9}
             rows: list[dict[str, object]] = [

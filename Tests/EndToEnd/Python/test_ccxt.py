@@ -49,6 +49,7 @@ class CcxtPackageTests(unittest.TestCase):
 
     def test_symbols_and_names_convert_both_ways(self) -> None:
         for name, symbol in {
+            "BTC-PERP": "BTC/USD:USD",
             "BTC-1APR26": "BTC/USD:USD-260401",
             "BTC-25DEC26-100000-C": "BTC/USD:USD-261225-100000-C",
             "XRP-1OCT26T00-0d525-P": "XRP/USD:USD-261001T00-0.525-P",
@@ -101,6 +102,9 @@ class CcxtMarketTests(TwoTraders):
             figures = (expected.delta, expected.vega_per_point, expected.theta_per_day, expected.volatility)
             for found, figure in zip(pick(greeks, "delta vega theta markImpliedVolatility"), figures, strict=True):
                 self.assertAlmostEqual(found / float(figure), 1, delta=0.3)
+            self.assertEqual(pick(greeks, "askPrice askSize bidSize bidImpliedVolatility"), (price + 5, 1, None, None))
+            self.assertAlmostEqual(greeks["askImpliedVolatility"], float(expected.volatility), delta=0.2)
+        self.assertEqual(pick(self.maker.fetch_ticker(symbol), "ask askVolume bidVolume"), (price + 5, 1, None))
         chain = self.maker.fetch_option_chain("ETH")
         listed = {symbol_of(row.name) for row in self.client.instruments(underlying="ETH", kind="option")}
         self.assertEqual(set(chain), listed)

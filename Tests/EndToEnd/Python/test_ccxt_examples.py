@@ -91,8 +91,9 @@ class CcxtExampleTests(unittest.TestCase):
 
     def test_the_page_can_be_followed(self) -> None:
         require_optimised()
-        blocks = re.findall(r"^```\w*\n(.*?)^```", (ROOT / "docs/ccxt.md").read_text(), re.DOTALL | re.MULTILINE)
-        install, setup, *programs, maker = blocks
+        blocks = re.findall(r"^```(\w*)\n(.*?)^```", (ROOT / "docs/ccxt.md").read_text(), re.DOTALL | re.MULTILINE)
+        # test_freqtrade.py runs the one in JSON.
+        install, setup, *programs, maker = (text for language, text in blocks if language != "json")
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (folder / "novation").symlink_to(Path(os.environ["NOVATION_EXECUTABLE"]).resolve())
         self.addCleanup(

@@ -10,7 +10,7 @@ import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, Watchers, ids, pick
 from faulty_proxy import FaultyProxy
 from local_network import Devnet, execute, until
-from novation import Instrument, Negotiate, NotSent, Rejected, Withdraw
+from novation import Instrument, InvalidInput, Negotiate, NotSent, Rejected, Withdraw
 from novation.ccxt import Novation
 from novation.ccxt._symbols import symbol_of
 
@@ -129,7 +129,7 @@ class CcxtExpiryTests(Watchers):
         """A future, the lowest call and the lowest put. None if they expire first, on a busy machine."""
         soon = self.client.status().market_time + timedelta(hours=5)
         dated = self.client.instruments(underlying="ETH", kind=["future", "option"])
-        listed = [row for row in dated if row.expiry > soon and row.mark_price]
+        listed = [row for row in dated if row.expiry and row.expiry > soon and row.mark_price]
         listed.sort(key=lambda row: (row.expiry, row.strike or 0))
         contracts = [next((row for row in listed if row.kind == kind), None) for kind in ("future", "call", "put")]
         if len({row and row.expiry for row in contracts}) != 1 or not contracts[0]:
@@ -137,13 +137,13 @@ class CcxtExpiryTests(Watchers):
         bought = [row for row in contracts if row]
         maker, taker = self.accounts.values()
         prices = [max(row.tick, row.round_price(row.mark_price or 0, "buy")) for row in bought]
-        quotes = [
-            maker.firm_quote(taker.account, row.name, "sell", 2, price, lifetime=120, allow_far_price=True)
-            for row, price in zip(bought, prices, strict=True)
-        ]
         try:
+            quotes = [
+                maker.firm_quote(taker.account, row.name, "sell", 2, price, lifetime=120, allow_far_price=True)
+                for row, price in zip(bought, prices, strict=True)
+            ]
             taker.submit(*(Negotiate([quote]) for quote in quotes), allow_far_price=True)
-        except (Rejected, NotSent):
+        except (InvalidInput, Rejected, NotSent):
             return None
         return bought
 

@@ -45,7 +45,9 @@ class CcxtNodeTests(Watchers):
         self.assertIs(self.destination(self.blocking(urls=urls, sandbox=True)), self.test)
         exchange = self.blocking(urls=urls)
         self.assertTrue(exchange.has["sandbox"])
-        self.test.edits["/v1/instruments"] = lambda page: page.update(instruments=page["instruments"][:3])
+        self.test.edits["/v1/instruments"] = lambda page: page.update(
+            instruments=page["instruments"][:3], perpetuals=[]
+        )
         self.assertGreater(len(exchange.load_markets()), 3)
         for _ in range(2):
             exchange.set_sandbox_mode(True)

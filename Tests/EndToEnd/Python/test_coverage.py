@@ -39,6 +39,7 @@ AN_EVENT_OF_EACH_TOPIC = {
     "blocks": "block",
     "books": "book",
     "certificates": "certificate",
+    "funding": "funding",
     "governance": "marketChange",
     "greeks": "expiryGreeks",
     "instruments": "instrument",
@@ -127,6 +128,7 @@ class CoverageTests(unittest.TestCase):
         events = {
             *AN_EVENT_OF_EACH_TOPIC.values(),
             *re.findall(r'(?:\b(?:add|text|event)\(|\bname:)\s*"(\w+)"', stream),
+            *(name for pair in re.findall(r'\bname:[^,"]*\? "(\w+)" : "(\w+)"', stream) for name in pair),
             *re.findall(r'"(seal[A-Z]\w+)"', source("SealEventDocument")),
             *cases("InterchainEvent", "Kind"),
         }

@@ -130,6 +130,13 @@ class VectorTests(unittest.TestCase):
         self.assertEqual(NAMES.id("BTC-27MAR26T10-0d625-P"), NAMES.id(FUTURE) + (2 << 54) + (2 << 32) + 625)
         self.assertEqual(NAMES.name(NAMES.id("ETH-1OCT26T00-10d5-C")), "ETH-1OCT26T00-10d5-C")
 
+    def test_a_perpetual_is_the_future_of_an_hour_that_no_date_has(self) -> None:
+        number = 1 << 56 | 2_097_152 << 32
+        self.assertEqual((NAMES.resolve("eth-perp"), NAMES.name(number)), (number, "ETH-PERP"))
+        for name in ("BTC-PERP-100000-C", "BTC-PERPT08", "SOL-PERP"):
+            self.assertRaises(InvalidInput, NAMES.id, name)
+        self.assertRaisesRegex(InvalidInput, "has no expiry", encode_actions, [Cancel(expiry="BTC-PERP")], NAMES)
+
     def test_the_rejection_codes_are_those_of_the_rulebook(self) -> None:
         page = (ROOT / "docs/spec/market/clearing/rejection-codes.md").read_text()
         rows = re.findall(r"^\| (\d+) \| `(\w+)` \|", page, re.MULTILINE)

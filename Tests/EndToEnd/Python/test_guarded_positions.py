@@ -49,7 +49,7 @@ class MovingMarket(unittest.TestCase):
 
     def move(self, price: int, done: Callable[[], object] = lambda: True) -> None:
         """Publishes the price until it is the mark and `done` holds. It is the index and the forward."""
-        expiry = self.client.instrument(FUTURE).expiry.isoformat()
+        expiry = self.client.instrument(FUTURE).document["expiry"]
         rows = ({"price": str(price)}, {"expiry": expiry, "forward": str(price), "volatilities": ["0.6"] * 9})
 
         def has_arrived() -> object:

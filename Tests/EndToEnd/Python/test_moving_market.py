@@ -26,7 +26,7 @@ class MovingMarketTests(unittest.TestCase):
         self.addCleanup(self.net.stop)
         self.client = self.net.client(self.net.socket)
         self.index = START
-        self.expiries = {row.expiry.isoformat() for row in self.client.instruments(underlying="BTC", kind="option")}
+        self.expiries = {row.document["expiry"] for row in self.client.instruments(underlying="BTC", kind="option")}
         publish = (os.environ["NOVATION_EXECUTABLE"], "oracle", "publish", f"--socket={self.net.socket}")
         publisher = self.start(*publish, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
         stop = threading.Event()

@@ -54,9 +54,9 @@ class SpreadTests(unittest.TestCase):
         return {name: held[name].quantity if name in held else Decimal(0) for name in CONTRACTS}
 
     def entry(self, chance: random.Random, factor: int, *, is_invalid: bool) -> Entry:
-        """Legs in the network's form, then multiplied and shuffled. No factor gives that form from 2 to 3."""
+        """Legs in the network's form, then multiplied and shuffled. No factor gives that form from 2 to 11."""
         names = sorted(chance.sample(CONTRACTS, chance.randint(2, 4)), key=CONTRACTS.index)
-        others = [chance.choice([-3, 3] if is_invalid else [-2, -1, -1, 1, 2]) for _ in names[1:]]
+        others = [chance.choice([-11, 11] if is_invalid else [-2, -1, -1, 1, 2]) for _ in names[1:]]
         listed = dict(zip(names, [2 if is_invalid else 1, *others], strict=True))
         legs = {name: listed[name] * factor for name in chance.sample(names, len(names))}
         side: Literal["buy", "sell"] = "buy" if chance.random() < 0.5 else "sell"
@@ -95,6 +95,26 @@ class SpreadTests(unittest.TestCase):
                     self.assertEqual(self.positions(), expected)
         self.assertGreater(accepted.total() * 2, len(routes) * len(factors))
         self.assertTrue(accepted["order", True] and accepted["firm quote", True])
+
+    def test_an_option_and_its_hedge_trade_as_one_block(self) -> None:
+        legs, before = {"ETH-24JUN26-3500-C": 10, "ETH-24JUN26": -3}, self.positions()
+        self.trade(Entry(legs, "buy", Decimal("0.1"), self.mark(legs)), "firm quote")
+        self.assertEqual({name: (self.positions()[name] - before[name]) * 10 for name in legs}, legs)
+
+    def test_a_quote_that_its_taker_could_not_trade_is_not_signed(self) -> None:
+        terms = {"taker": self.bob.account, "legs": "ETH-24JUN26", "side": "buy", "quantity": 1, "price": 3500}
+        changes: list[tuple[dict[str, object], str]] = [
+            ({"taker": self.maker.account}, "maker's own account"),
+            ({"price": "3500.0001"}, "multiple of 0.001"),
+            ({"quantity": 100_001}, "at most 100,000 contracts"),
+            ({"quantity": "0.001"}, "not a multiple of its lot"),
+            ({"legs": "ETH-23JUN26"}, "ETH-23JUN26 is not listed"),
+        ]
+        for change, says in changes:
+            with self.subTest(says):
+                self.assertRaisesRegex(
+                    n.InvalidInput, says, self.maker.firm_quote, **terms | change, allow_far_price=True
+                )
 
     def test_what_cannot_be_turned_is_refused(self) -> None:
         order = n.Place.spread(PUT_SPREAD, "buy", 1, 3000)

@@ -17,7 +17,7 @@ def stops_at(price: int, net: Devnet, client: Client, account: str) -> list[Wait
     forward: dict[str, object] = {"forward": str(price), "volatilities": ["0.6"] * 9}
     prices: list[dict[str, object]] = [
         {"price": str(price)},
-        *({"expiry": client.instrument(name).expiry.isoformat(), **forward} for name in NAMES),
+        *({"expiry": client.instrument(name).document["expiry"], **forward} for name in NAMES),
     ]
     lines = (json.dumps({"underlying": "BTC", "time": time.time_ns() // 10**6, **row}) for row in prices)
     run(os.environ["NOVATION_EXECUTABLE"], "oracle", "publish", "--socket", net.socket, input="\n".join(lines))

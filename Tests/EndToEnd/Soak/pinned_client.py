@@ -23,7 +23,9 @@ def main(node: str, chain_id: str, group_key: str, key_file: str, receipts_file:
     signal.signal(signal.SIGTERM, lambda *_: stopping.set())
     with Client(node, chain_id=chain_id, group_key=group_key, timeout=90) as client, open(receipts_file, "a") as out:
         trader = Trader(client, Key.load(key_file))
-        future = max(client.instruments(underlying="BTC", kind="future"), key=lambda listed: listed.expiry).name
+        future = max(
+            client.instruments(underlying="BTC", kind="future"), key=lambda listed: listed.document["expiry"]
+        ).name
         for number in itertools.count():
             if stopping.wait(PAUSE_SECONDS):
                 return

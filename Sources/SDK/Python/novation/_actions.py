@@ -9,7 +9,7 @@ from typing import Any, ClassVar, Literal, Self, get_args
 
 from ._errors import InvalidInput, malformed_as
 from ._instrument import Instrument
-from ._names import Names, expiry_of
+from ._names import Names, expiry_of, is_perpetual
 from ._spread import Spread
 from ._wire import (
     CONTRACTS,
@@ -284,6 +284,8 @@ class Cancel(Action):
 
 def _expiry(name: str, names: Names) -> bytes:
     number = names.resolve(name)
+    if is_perpetual(number):
+        raise InvalidInput(f"{name} has no expiry: select it with instrument")
     if name.count("-") != 1:
         raise InvalidInput(f"expiry must be written like BTC-27MAR26, not {name!r}")
     return bytes([number >> 56]) + timestamp(expiry_of(number), "expiry")

@@ -188,7 +188,7 @@ class Order:
 
 @dataclass(frozen=True)
 class Position:
-    """`quantity` is negative for a short position."""
+    """`quantity` is negative for a short position. A perpetual's `average_price` includes its funding so far."""
 
     quantity: Decimal
     average_price: Decimal

@@ -8,15 +8,20 @@ from typing import Self
 from ._model import Document, read_fields
 from ._rounding import Tradable
 
+EXPIRED_STATES: tuple[str, ...] = ("settling", "settled")
+
 
 @dataclass(frozen=True)
 class Instrument(Tradable):
-    """A listed future or option. A price is None while there is none. `document` holds all that the node sent."""
+    """A listed future, perpetual or option, which has an `expiry` unless it is a perpetual.
+
+    A price is None while there is none. `document` holds all that the node sent.
+    """
 
     name: str
     underlying: str
     kind: str
-    expiry: datetime
+    expiry: datetime | None
     state: str
     tick: Decimal
     lot: Decimal
@@ -31,6 +36,15 @@ class Instrument(Tradable):
     settlement_price: Decimal | None = None
     document: Document = field(default_factory=dict, repr=False, compare=False)
 
+    @property
+    def is_option(self) -> bool:
+        return self.kind in ("call", "put")
+
     @classmethod
     def read(cls, row: Document) -> Self:
         return cls(**read_fields(cls, row), document=row)
+
+
+def contracts_in(listing: Document) -> list[Instrument]:
+    """Of an answer of `/v1/instruments`, which has the perpetuals in a list of their own."""
+    return list(map(Instrument.read, (*listing["instruments"], *(listing.get("perpetuals") or ()))))

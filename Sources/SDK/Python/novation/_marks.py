@@ -13,6 +13,7 @@ from typing import Any, NamedTuple, Self
 from ._actions import Amend, Place
 from ._errors import InvalidInput, ReadError
 from ._forwards import Forwards
+from ._instrument import EXPIRED_STATES
 from ._limits import Limit
 from ._model import Document
 from ._process import cached_property
@@ -116,6 +117,15 @@ class Listing:
     @cached_property
     def tick(self) -> int | None:
         return units(self._document.get("tick"))
+
+    @cached_property
+    def lot(self) -> int | None:
+        """In thousandths of a contract."""
+        return units(self._document.get("lot"), CONTRACTS)
+
+    @property
+    def has_expired(self) -> bool:
+        return self._document.get("state") in EXPIRED_STATES
 
     @cached_property
     def prices(self) -> MarkedPrices | None:
@@ -262,7 +272,8 @@ class MarketMemory:
         """Reads all `instruments` or `combos`. The list is replaced, which also forgets expired contracts."""
         if self.is_recent(kind, oldest):
             return
-        documents, now = rows(await read(f"/v1/{kind}", {}), kind), time.monotonic()
+        answer, now = await read(f"/v1/{kind}", {}), time.monotonic()
+        documents = rows(answer, kind) + rows(answer, "perpetuals")
         self._listings[kind] = {str(row.get("name")): (Listing(row), now) for row in documents}
         self._read_at[kind] = now
 

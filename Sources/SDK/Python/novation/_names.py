@@ -12,10 +12,12 @@ _FUTURE, _CALL, _PUT, _COMBO = range(4)
 # Names leave out this hour of expiry.
 _USUAL_HOUR: int = 8
 _HOUR: timedelta = timedelta(hours=1)
+# A perpetual is the future whose expiry is this hour since 1970, which no dated contract can have (PERP-1).
+_PERPETUAL_TERMS: int = _FUTURE << 54 | 2_097_152 << 32
 # Twice what a market can list at once.
 _REMEMBERED_MAX: int = 40_000
 _NAME: re.Pattern[str] = re.compile(
-    r"(?P<symbol>\w+)-(?:COMBO-(?P<combo>\d{1,10})"
+    r"(?P<symbol>\w+)-(?:COMBO-(?P<combo>\d{1,10})|(?P<perpetual>PERP)"
     r"|(?P<day>\d\d?)(?P<month>[A-Z]{3})(?P<year>\d\d)(?:T(?P<hour>\d\d))?"
     r"(?:-(?P<dollars>\d{1,7})(?:d(?P<fraction>\d{1,3}))?-(?P<kind>[CP]))?)"
 )
@@ -62,7 +64,7 @@ class Names:
                 self._ids[name] = number
                 return number
         raise InvalidInput(
-            f"{name!r} is not an instrument name such as BTC-27MAR26, BTC-27MAR26-90000-C or BTC-COMBO-7"
+            f"{name!r} is not an instrument name such as BTC-27MAR26, BTC-27MAR26-90000-C, BTC-PERP or BTC-COMBO-7"
         )
 
     def name(self, number: int) -> str:
@@ -70,6 +72,8 @@ class Names:
         symbol = self._symbols[index] if index < len(self._symbols) else f"?{index}"
         if kind == _COMBO:
             return f"{symbol}-COMBO-{strike}"
+        if is_perpetual(number):
+            return f"{symbol}-PERP"
         expiry = expiry_of(number)
         hour = "" if expiry.hour == _USUAL_HOUR else f"T{expiry.hour:02}"
         future = f"{symbol}-{expiry.day}{_MONTHS[expiry.month - 1]}{expiry.year % 100:02}{hour}"
@@ -80,6 +84,7 @@ class Names:
 
 
 def expiry_of(number: int) -> datetime:
+    """A perpetual's lies after every other, so it counts as an expiry of its own."""
     return EPOCH + (number >> 32 & 0x3F_FFFF) * _HOUR
 
 
@@ -92,6 +97,10 @@ def is_contract(number: int) -> bool:
     return number >> 54 & 3 != _COMBO
 
 
+def is_perpetual(number: int) -> bool:
+    return number % 2**56 == _PERPETUAL_TERMS
+
+
 def is_put(number: int) -> bool:
     return number >> 54 & 3 == _PUT
 
@@ -100,6 +109,8 @@ def _terms(name: re.Match[str]) -> int | None:
     """The ID without its underlying. None for a date or a strike that cannot exist."""
     if name["combo"]:
         return _COMBO << 54 | int(name["combo"])
+    if name["perpetual"]:
+        return _PERPETUAL_TERMS
     try:
         month = _MONTHS.index(name["month"]) + 1
         expiry = datetime(

@@ -13,7 +13,7 @@ from ._calls import operation
 from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, ReadError
 from ._filters import Filters, OrderFilters, Paging, ReadOptions, When
-from ._instrument import Instrument
+from ._instrument import Instrument, contracts_in
 from ._node import Request
 from ._parameters import Parameter
 from ._proven_receipts import looked_up
@@ -31,8 +31,8 @@ _WITHDRAWALS_PER_PAGE: int = 1000
 class Queries(Session):
     @operation
     async def instruments(self, /, **filters: Parameter) -> list[Instrument]:
-        """The listed contracts. The filters are those of `/v1/instruments`, such as `underlying` and `kind`."""
-        return await self._read("/v1/instruments", filters, _each(Instrument.read, "instruments"))
+        """The listed contracts, perpetuals last. The filters are those of `/v1/instruments`, such as `kind`."""
+        return await self._read("/v1/instruments", filters, contracts_in)
 
     @operation
     async def instrument(self, name: str, **options: Unpack[ReadOptions]) -> Instrument:
@@ -120,6 +120,16 @@ class Queries(Session):
     async def settlements(self, name: str, **options: Unpack[Paging]) -> models.Settlements:
         """Of an underlying, or of an instrument's expiry."""
         return await self._query(f"/v1/settlements/{_segment(name)}", models.Settlements.read, **options)
+
+    @operation
+    async def funding(self, **options: Unpack[ReadOptions]) -> list[models.FundingRate]:
+        """Each perpetual's rate and total. A rate is a fraction for eight hours, and longs pay a positive one."""
+        return await self._query("/v1/funding", _each(models.FundingRate.read, "perpetuals"), **options)
+
+    @operation
+    async def funding_history(self, name: str, **options: Unpack[Paging]) -> models.FundingHistory:
+        """One page of a perpetual's hours, newest first. Each has its start, and a rate for that one hour."""
+        return await self._query(f"/v1/instruments/{_segment(name)}/funding", models.FundingHistory.read, **options)
 
     @operation
     async def oracle(self, **options: Unpack[ReadOptions]) -> models.Oracle:
@@ -213,6 +223,15 @@ class Queries(Session):
         if profit.period is None and (since is not None or until is not None):
             raise ReadError("the node has ignored the period; use one of a newer release", "badResponse")
         return profit
+
+    @operation
+    async def account_funding(
+        self, account: str, *, instrument: str | None = None, **options: Unpack[Paging]
+    ) -> models.AccountFunding:
+        """One page of what the account's perpetuals have received in each hour, newest first. Negative if they paid."""
+        return await self._query(
+            f"/v1/accounts/{_id(account)}/funding", models.AccountFunding.read, instrument=instrument, **options
+        )
 
     @operation
     async def events(

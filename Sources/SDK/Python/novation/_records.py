@@ -28,10 +28,19 @@ class BlockRecord:
         self.underlyings: list[str] = [reader.sized().decode() for _ in reader.count()]
 
 
-def position(value: bytes) -> Position:
+def funding_total(value: bytes) -> int:
+    """From table 167, in millionths of a dollar. It is stored in 1e-12 USD, and used cut to 0.001 USD (PERP-4)."""
+    stored = Reader(value).integer("q")
+    total = abs(stored) // 10**9 * 1000
+    return -total if stored < 0 else total
+
+
+def position(value: bytes, funding_total: int) -> Position:
+    """A perpetual is booked at its price less the funding total, so adding the total gives the break-even price."""
     lots, cost = Reader(value).fields("qq")
     average = abs(cost) * 1000 // max(1, abs(lots))
-    return Position(from_units(lots, CONTRACTS), from_units(-average if cost * lots < 0 else average, DOLLARS))
+    booked = -average if cost * lots < 0 else average
+    return Position(from_units(lots, CONTRACTS), from_units(booked + funding_total, DOLLARS))
 
 
 def order(key: bytes, value: bytes, names: Names) -> Order:

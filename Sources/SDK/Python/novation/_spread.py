@@ -1,5 +1,6 @@
 """Legs as a trader says them, and their translation into the one form that the network lists."""
 
+import math
 import struct
 from collections.abc import Mapping
 from decimal import Decimal
@@ -32,9 +33,8 @@ class Spread:
             entered = sorted((names.resolve(name), to_units(ratio, 0, "ratio")) for name, ratio in legs.items())
         if fault := _fault(entered, names, fewest):
             raise InvalidInput(f"invalid legs: {fault}")
-        # One listed ratio is 1, so the smallest entered ratio is the common factor.
-        smallest = min(abs(ratio) for _, ratio in entered)
-        self._factor: int = smallest if entered[0][1] > 0 else -smallest
+        divisor = math.gcd(*(ratio for _, ratio in entered))
+        self._factor: int = divisor if entered[0][1] > 0 else -divisor
         self.listed_ratios: dict[int, int] = {number: ratio // self._factor for number, ratio in entered}
         self.listed_legs: dict[str, int] = {names.name(number): ratio for number, ratio in self.listed_ratios.items()}
 
@@ -79,8 +79,6 @@ def _fault(legs: list[tuple[int, int]], names: Names, fewest: int) -> str | None
         return "a combo cannot be a leg: name its contracts"
     if len({name.partition("-")[0] for name in instruments}) > 1:
         return "all legs must have the same underlying"
-    if min(sizes) == 0 or max(sizes) > _RATIO_MAX * min(sizes):
+    if min(sizes) == 0 or max(sizes) > _RATIO_MAX * math.gcd(*sizes):
         return f"ratios must be from 1 to {_RATIO_MAX}, positive or negative"
-    if any(size % min(sizes) for size in sizes):
-        return "every ratio must be a multiple of the smallest, so that one leg has the ratio 1"
     return None

@@ -25,6 +25,7 @@ from ._limits import orders_in
 from ._outcomes import Rejected, Unknown
 from ._process import ProcessLocal
 from ._queries import Queries
+from ._quote_form import QuoteForm
 from ._rfq import FirmQuote, read_quote, sign_quote
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._spread import Spread
@@ -211,10 +212,14 @@ class Trading:
     ) -> FirmQuote:
         """Signs an offer of one instrument, or of legs by ratio as in `Place.spread`.
 
-        It cannot be withdrawn for `lifetime` seconds.
+        It cannot be withdrawn for `lifetime` seconds. Terms that the network would refuse the taker are not signed.
         """
         header, ratios = self._header(False, None, lifetime), {legs: 1} if isinstance(legs, str) else legs
         quote = sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
+        if self.strict and isinstance(self, Blocking):
+            run_blocking(QuoteForm(quote, self._client).check())
+        elif self.strict:
+            QuoteForm(quote, self._client).check_from_memory()
         if self._needs_check(None, allow_far_price):
             if isinstance(self, Blocking):
                 run_blocking(self._guard().check_quote(quote))

@@ -68,7 +68,7 @@ class Trigger(Action):
         """
         around = level
         if source == "index" and isinstance(contract, Instrument):
-            if contract.kind != "future" or contract.mark_price is None or contract.index is None:
+            if contract.is_option or contract.mark_price is None or contract.index is None:
                 raise InvalidInput("an index level gives a limit only for a future with a mark; give a limit order")
             basis = to_units(contract.mark_price, DOLLARS, "mark") - to_units(contract.index, DOLLARS, "index")
             around = from_units(to_units(level, DOLLARS, "level") + basis, DOLLARS)

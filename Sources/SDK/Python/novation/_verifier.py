@@ -12,7 +12,7 @@ from . import _records
 from ._address import account_bytes, address
 from ._documents import Document, Holdings, Receipt
 from ._errors import ProofError, malformed_as
-from ._names import Names
+from ._names import Names, is_perpetual
 from ._succession import is_certified
 from ._trees import check_history, check_liability, check_outcome, check_record, require
 from ._trusted_key import OtherKey, TrustedKey
@@ -21,7 +21,7 @@ from ._wire import DOLLARS, EPOCH, Reader, counted, from_units, hex32, sized, ta
 T = TypeVar("T")
 Records = dict[tuple[int, bytes], bytes | None]
 
-_ACCOUNTS, _POSITIONS, _ORDERS, _COMBOS = 2, 3, 5, 20
+_ACCOUNTS, _POSITIONS, _ORDERS, _COMBOS, _FUNDING = 2, 3, 5, 20, 167
 _SOLVENCY: tuple[int, bytes] = (41, b"\0")
 _SEALING_PARAMETER: tuple[int, bytes] = (56, struct.pack("<H", 20))
 _BLOCK: tuple[int, bytes] = (64, b"\0")
@@ -118,7 +118,9 @@ class Verifier:
             holdings = Holdings(from_units(cash, DOLLARS), {}, {})
             for (table, key), value in present.items():
                 if table == _POSITIONS and key.startswith(owner):
-                    holdings.positions[names.name(Reader(key).integer("32xQ"))] = _records.position(value)
+                    instrument = Reader(key).integer("32xQ")
+                    total = _funding_total(instrument, records)
+                    holdings.positions[names.name(instrument)] = _records.position(value, total)
                 elif table == _ORDERS and value.startswith(owner):
                     order = _records.order(key, value, names)
                     holdings.orders[order.id] = order
@@ -219,6 +221,15 @@ class Verifier:
             check_record(roots[recent["height"]], *_RECENT_ROOTS, value, bytes.fromhex(recent["path"]))
             roots.update(struct.iter_unpack("<Q32s", value[4:]))
         return roots
+
+
+def _funding_total(instrument: int, records: Records) -> int:
+    """A perpetual's entry value says nothing without its funding total, so the proof must have that too (PERP-3)."""
+    if not is_perpetual(instrument):
+        return 0
+    if (value := records.get((_FUNDING, struct.pack("<Q", instrument)))) is None:
+        raise ProofError("the funding record of a perpetual is not in the proof")
+    return _records.funding_total(value)
 
 
 def _proof(document: Document) -> Document:

@@ -11,9 +11,10 @@ from ._frameworks import register
 from ._library import Params, Structure, ccxt
 from ._market_data import MarketData
 from ._statements import Statements
+from ._swaps import Swaps
 
 
-class Novation(MarketData, Batches, Statements, TradingFees, Blocking, ccxt.Exchange):  # type: ignore[misc]
+class Novation(MarketData, Batches, Statements, Swaps, TradingFees, Blocking, ccxt.Exchange):  # type: ignore[misc]
     """ccxt's unified methods on a `Client`, which connects at the first call.
 
     For example: `Novation({"urls": {"api": [first_node, second_node]}, "options": {"keyFile": "alice.key"}})`.

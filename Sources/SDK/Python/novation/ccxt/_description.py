@@ -12,23 +12,25 @@ CURRENCY_STEP: str = "0.000001"
 BATCH_ORDERS_MAX: int = 1024
 
 _SUPPORTED: str = """
-    future option cancelAllOrders cancelAllOrdersAfter cancelOrder cancelOrderWithClientOrderId cancelOrders
+    future option swap cancelAllOrders cancelAllOrdersAfter cancelOrder cancelOrderWithClientOrderId cancelOrders
     cancelOrdersForSymbols cancelOrdersWithClientOrderId createLimitBuyOrder createLimitSellOrder createMarketBuyOrder
     createMarketSellOrder createOrder createOrderWithTakeProfitAndStopLoss createOrders createPostOnlyOrder
     createReduceOnlyOrder createStopLimitOrder createStopLossOrder createStopMarketOrder createStopOrder
     createTakeProfitOrder createTriggerOrder editOrder editOrderWithClientOrderId editOrders fetchAllGreeks fetchBalance
-    fetchBidsAsks fetchCanceledAndClosedOrders fetchCanceledOrders fetchClosedOrders fetchGreeks fetchIndexOHLCV
-    fetchLedger fetchMarkPrice fetchMarkPrices fetchMarkets fetchMySettlementHistory fetchMyTrades fetchOHLCV
-    fetchOpenInterest fetchOpenInterests fetchOpenOrders fetchOption fetchOptionChain fetchOrder fetchOrderBook
-    fetchOrderTrades fetchOrderWithClientOrderId fetchOrders fetchPosition fetchPositions fetchSettlementHistory
-    fetchStatus fetchTicker fetchTickers fetchTime fetchTrades fetchTradingFee fetchTradingFees
+    fetchBidsAsks fetchCanceledAndClosedOrders fetchCanceledOrders fetchClosedOrders fetchFundingHistory
+    fetchFundingRate fetchFundingRateHistory fetchFundingRates fetchGreeks fetchIndexOHLCV fetchLedger
+    fetchLeverageTiers fetchMarkOHLCV fetchMarkPrice fetchMarkPrices fetchMarketLeverageTiers fetchMarkets
+    fetchMySettlementHistory fetchMyTrades fetchOHLCV fetchOpenInterest fetchOpenInterests fetchOpenOrders fetchOption
+    fetchOptionChain fetchOrder fetchOrderBook fetchOrderTrades fetchOrderWithClientOrderId fetchOrders fetchPosition
+    fetchPositions fetchSettlementHistory fetchStatus fetchTicker fetchTickers fetchTime fetchTrades fetchTradingFee
+    fetchTradingFees
 """
 _WATCHED: str = """
     ws watchBalance watchMyTrades watchOHLCV watchOrderBook watchOrders watchPositions watchTicker watchTickers
     watchTrades unWatchOHLCV unWatchOrderBook unWatchPositions unWatchTicker unWatchTickers unWatchTrades
 """
 # An exchange has a sandbox only if its settings name one.
-_UNSUPPORTED: str = "spot margin swap sandbox fetchCurrencies"
+_UNSUPPORTED: str = "spot margin sandbox fetchCurrencies"
 
 
 def description(*, can_watch: bool) -> Structure:
@@ -52,7 +54,7 @@ def description(*, can_watch: bool) -> Structure:
         },
         "requiredCredentials": {"apiKey": False, "secret": False, "privateKey": True},
         "fees": {"trading": {"tierBased": True, "percentage": True}},
-        "features": {kind: {"linear": _features()} for kind in ("future", "option")},
+        "features": {kind: {"linear": _features()} for kind in ("future", "swap", "option")},
         "options": {"checkClientOrderIds": True},
     }
 

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Sequence, Set
+from contextlib import suppress
 from datetime import datetime
 from decimal import Decimal
 from typing import Any
@@ -9,9 +10,9 @@ from typing import Any
 from .._calls import finished, operation
 from .._documents import Event
 from .._errors import ReadError, malformed_as
-from .._instrument import Instrument
+from .._instrument import EXPIRED_STATES, Instrument
 from .._stream import AsyncStream, Stream
-from ..models import Candle, ExpiryGreeks, Mark, Ticker, Trade
+from ..models import Candle, ExpiryGreeks, Mark, PerpetualGreeks, Ticker, Trade
 from ._arguments import count
 from ._description import PAGE_ROWS, TIMEFRAMES
 from ._errors import as_ccxt_errors
@@ -19,10 +20,9 @@ from ._library import Params, Structure, ccxt
 from ._paging import Pages, Period, milliseconds
 from ._parameters import PAGING, is_selected, market_type, read_params
 from ._shared import Shared
-from ._symbols import symbol_of, underlying_of
+from ._symbols import is_swap, symbol_of, underlying_of
 
 _BOOK_LEVELS: int = 100
-_EXPIRED_STATES: frozenset[str] = frozenset({"settling", "settled"})
 
 
 class MarketData(Shared):
@@ -40,7 +40,7 @@ class MarketData(Shared):
 
     @operation
     async def fetch_markets(self, params: Params = None) -> list[Structure]:
-        """Futures and options. Their fees are those of the first tier, as a fraction of the index."""
+        """Futures, swaps and options. Their fees are those of the first tier, as a fraction of the index."""
         read_params(params)
         terms = await finished(self._client.parameters())
         values = {parameter.name: parameter.value for parameter in terms.market.parameters}
@@ -56,7 +56,7 @@ class MarketData(Shared):
 
     @operation
     async def fetch_tickers(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
-        """Takes one more request for each contract that has ever traded."""
+        """Takes one more request for each contract that has orders or has ever traded."""
         contracts = await self._selected(symbols, params)
         return {symbol_of(row.name): self._structures.ticker(row, await self._day(row)) for row in contracts}
 
@@ -109,7 +109,7 @@ class MarketData(Shared):
         limit: int | None = None,
         params: Params = None,
     ) -> list[list[Any]]:
-        """`{"price": "index"}` gives the candles of the underlying's index.
+        """`{"price": "index"}` gives the candles of the underlying's index, which is also a swap's `mark`.
 
         An interval without trades has no candle, and does not count towards `limit`. So a program that pages through
         history gets the next candles that exist, and an empty list only at the end.
@@ -118,9 +118,11 @@ class MarketData(Shared):
         period = Period.of(since, limit, given)
         if timeframe not in TIMEFRAMES:
             raise ccxt.BadRequest(f"novation has the timeframes {', '.join(TIMEFRAMES)}, not {timeframe!r}")
-        if given.get("price", "index") != "index":
-            raise ccxt.NotSupported(f"novation has candles of trades and of the index, not of {given['price']!r}")
         name = await self._listed_or_expired(symbol)
+        if (price := given.get("price", "index")) != "index" and not (price == "mark" and is_swap(name)):
+            raise ccxt.NotSupported(
+                f"novation has candles of trades, of the index and of a swap's mark, but none of {price!r} for {symbol}"
+            )
         subject = underlying_of(name) if "price" in given else name
 
         async def read(**paging: Any) -> tuple[Sequence[Candle], str | None]:
@@ -134,9 +136,9 @@ class MarketData(Shared):
     async def fetch_option(self, symbol: str, params: Params = None) -> Structure:
         read_params(params)
         contract = await self._contract(symbol)
-        if contract.kind == "future":
+        if not contract.is_option:
             raise ccxt.BadSymbol(f"novation {symbol} is not an option")
-        has_greeks = contract.mark_price is not None and contract.state not in _EXPIRED_STATES
+        has_greeks = contract.mark_price is not None and contract.state not in EXPIRED_STATES
         greeks = await finished(self._client.greeks(contract.name)) if has_greeks else None
         return self._structures.option(contract, await self._day(contract), greeks)
 
@@ -160,17 +162,17 @@ class MarketData(Shared):
         read_params(params)
         contract = await self._contract(symbol)
         greeks = await finished(self._client.greeks(contract.name))
-        return self._structures.greeks(contract, greeks, greeks.forward)
+        return self._structures.greeks(contract, await self._top(contract), greeks, greeks.forward)
 
     @operation
     async def fetch_all_greeks(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
-        """Of the given contracts, or of all unexpired options."""
+        """Of the given contracts, or of all unexpired options. Takes one more request for each that has orders."""
         read_params(params)
         names = await self._names(symbols)
-        contracts = [row for row in _unexpired(await self._contracts(names)) if names or row.kind != "future"]
+        contracts = [row for row in _unexpired(await self._contracts(names)) if names or row.is_option]
         marks = await self._marks(contracts)
         return {
-            symbol_of(row.name): self._structures.greeks(row, *marks[row.name])
+            symbol_of(row.name): self._structures.greeks(row, await self._top(row), *marks[row.name])
             for row in contracts
             if row.name in marks
         }
@@ -196,7 +198,15 @@ class MarketData(Shared):
         self._indices.update({contract.underlying: contract.index for contract in contracts if contract.index})
 
     async def _day(self, contract: Instrument) -> Ticker | None:
-        return await self._history(self._client.ticker, contract.name) if contract.volume else None
+        return (
+            await self._history(self._client.ticker, contract.name) if contract.volume or _is_quoted(contract) else None
+        )
+
+    async def _top(self, contract: Instrument) -> Ticker | None:
+        """The ticker, for its best bid and ask. Greeks are worth having even from a node without a history index."""
+        with suppress(ReadError):
+            return await self._day(contract) if _is_quoted(contract) else None
+        return None
 
     async def _marks(self, contracts: list[Instrument]) -> dict[str, tuple[Mark, Decimal | None]]:
         """The Greeks and the forward, by name. A stream opens with every expiry's, where reads would give one each."""
@@ -209,8 +219,8 @@ class MarketData(Shared):
         stream = self._client.stream("greeks", "blocks", underlying=sorted({name for name, _ in awaited}))
         try:
             while awaited:
-                if isinstance(expiry := (await _next_event(stream)).value, ExpiryGreeks):
-                    awaited.discard((expiry.underlying, expiry.expiry))
+                if isinstance(expiry := (await _next_event(stream)).value, ExpiryGreeks | PerpetualGreeks):
+                    awaited.discard((expiry.underlying, expiry.expiry if isinstance(expiry, ExpiryGreeks) else None))
                     marks.update({mark.instrument: (mark, expiry.forward) for mark in expiry.instruments})
                 if awaited and time.monotonic() > deadline:
                     raise ccxt.RequestTimeout("novation did not get the Greeks of every expiry in time")
@@ -223,8 +233,12 @@ def _time_of(row: Trade | Candle) -> datetime:
     return row.time
 
 
+def _is_quoted(contract: Instrument) -> bool:
+    return contract.best_bid is not None or contract.best_ask is not None
+
+
 def _unexpired(contracts: list[Instrument]) -> list[Instrument]:
-    return [contract for contract in contracts if contract.state not in _EXPIRED_STATES]
+    return [contract for contract in contracts if contract.state not in EXPIRED_STATES]
 
 
 async def _next_event(stream: Stream | AsyncStream) -> Event:

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Set
+from dataclasses import replace
 from decimal import Decimal
 from typing import Any
 
@@ -23,6 +24,8 @@ from ._watching import Streams, Watching
 
 # By contract: its volume and the minute when the figures of its last day were read, and those figures.
 _Days = dict[str, tuple[tuple[Decimal | None, float], Ticker | None]]
+# The sizes of bid and ask take a request for each contract in each second, so a watch of more has none.
+_SIZED_TICKERS_MAX: int = 8
 
 
 class MarketWatches(Watching, MarketData):
@@ -66,9 +69,10 @@ class MarketWatches(Watching, MarketData):
         async def read(before: tuple[object, _Days] | None) -> tuple[object, dict[str, Structure] | None]:
             days = before[1] if before else {}
             contracts = [row for row in await self._watched_contracts(names) if is_selected(row.name, wanted)]
-            tickers = {
-                symbol_of(row.name): self._structures.ticker(row, await self._kept_day(row, days)) for row in contracts
-            }
+            tickers: dict[str, Structure] = {}
+            for row in contracts:
+                day = await (self._day(row) if len(contracts) <= _SIZED_TICKERS_MAX else self._kept_day(row, days))
+                tickers[symbol_of(row.name)] = self._structures.ticker(row, day)
             self.tickers.update(tickers)
             figures = [{**ticker, "timestamp": None, "datetime": None, "info": None} for ticker in tickers.values()]
             return (figures, days), None if before and before[0] == figures else tickers
@@ -196,8 +200,16 @@ class MarketWatches(Watching, MarketData):
         return [await self._contract(*names)] if names and len(names) == 1 else await self._contracts(names)
 
     async def _kept_day(self, contract: Instrument, days: _Days) -> Ticker | None:
-        """The figures of the last day change only with a trade, or when another minute leaves that day."""
+        """The figures of the last day change only with a trade, or when another minute leaves that day.
+
+        The book changes in between, so the result has the contract's own bid and ask, without their sizes.
+        """
+        if not contract.volume:
+            return None
         version = contract.volume, time.time() // 60
         if contract.name not in days or days[contract.name][0] != version:
             days[contract.name] = version, await self._day(contract)
-        return days[contract.name][1]
+        day = days[contract.name][1]
+        return day and replace(
+            day, best_bid=contract.best_bid, best_ask=contract.best_ask, best_bid_quantity=None, best_ask_quantity=None
+        )

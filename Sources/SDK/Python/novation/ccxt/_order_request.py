@@ -94,7 +94,7 @@ class OrderRequest:
         level = None if self._level_name is None else in_millionths(self._params[self._level_name], self._level_name)
         if self.kind == "limit":
             order = Place(contract.name, self._side, amount, rounded_price(exchange, symbol, self._price))
-        elif level is not None and (self._price is None or source == "mark" or contract.kind == "future"):
+        elif level is not None and (self._price is None or source == "mark" or not contract.is_option):
             # Programs pass the present price with any market order. A stop trades near its level, and not near that.
             order = Stop.market(contract, self._side, amount, level, source=source, slippage=slippage).order
         else:

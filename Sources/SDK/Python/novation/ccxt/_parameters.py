@@ -10,6 +10,7 @@ from typing import Any
 from .._errors import advise
 from ._arguments import flag, plain
 from ._library import Params, ccxt
+from ._symbols import is_swap
 
 # The parameters that select a period of history. ccxt's advice on how to page is not needed, because the class knows.
 PAGING: tuple[str, ...] = (
@@ -69,6 +70,8 @@ def market_type(given: Mapping[str, Any]) -> str | None:
 
 def is_selected(name: str, wanted_type: str | None) -> bool:
     """Whether the contract with this name belongs in the answer to a call with that `market_type`."""
+    if is_swap(name):
+        return wanted_type is None
     return wanted_type in (None, "option" if name.endswith(("-C", "-P")) else "future")
 
 

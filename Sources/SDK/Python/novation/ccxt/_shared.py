@@ -1,7 +1,7 @@
 """What all unified methods build on. Each is written once for both classes, as `_calls` describes."""
 
 from collections.abc import Awaitable, Callable
-from contextlib import AbstractAsyncContextManager, nullcontext
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
@@ -13,7 +13,7 @@ from ._errors import as_ccxt_errors
 from ._ledger_search import Findings
 from ._library import Structure, ccxt
 from ._structures import Structures
-from ._symbols import expiry_in, name_of, names_of, symbol_of, underlying_of
+from ._symbols import expiry_in, is_swap, name_of, names_of, symbol_of, underlying_of
 from ._unsettled import UnsettledOrders
 
 T = TypeVar("T")
@@ -121,11 +121,19 @@ class Shared:
         try:
             await self._market(symbol, sealed=sealed)
         except ccxt.BadSymbol:
+            if is_swap(name) and not sealed and await self._has_ended(name):
+                return name
             now = (await finished(self._client.status())).market_time
             with as_ccxt_errors(invalid=ccxt.BadSymbol):
                 if underlying_of(name) not in self._client.underlyings or expiry_in(name) > now:
                     raise
         return name
+
+    async def _has_ended(self, perpetual: str) -> bool:
+        """Its name has no date that would tell."""
+        with suppress(ReadError):
+            return bool((await self._history(self._client.settlements, perpetual, limit=1)).settlements)
+        return False
 
     async def _optional_name(self, symbol: str | None) -> str | None:
         await self._load_markets_once()

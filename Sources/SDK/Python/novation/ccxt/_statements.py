@@ -10,7 +10,7 @@ from ._library import Params, Structure, ccxt
 from ._paging import Period
 from ._parameters import PAGING, is_selected, market_type, read_params
 from ._payments import payments_in
-from ._symbols import expiry_in, future_of, underlying_of
+from ._symbols import expiry_in, future_of, is_swap, underlying_of
 
 # The payoffs of a large expiry are booked over several blocks, each with at least this many (SETTLE-2).
 _PAYOFFS_PER_BLOCK_MIN: int = 64
@@ -78,12 +78,14 @@ class Statements(AccountData):
     async def _settlement_pages(self, names: list[str]) -> list[range]:
         """The pages of the ledger in which these contracts were settled. No other block has to be read."""
         ledger, expiries = self._ledger, {(underlying_of(name), expiry_in(name)) for name in names}
-        numbers: set[int] = set()
+        # An underlying's list has only the dated expiries, and not the endings of its perpetual.
+        rows = [row for name in filter(is_swap, names) for row in await self._settlements(name)]
         for underlying in {underlying for underlying, _ in expiries}:
-            for row in await self._settlements(underlying):
-                if (underlying, row.expiry) in expiries:
-                    # One more page allows for other expiries whose payoffs are booked in the same blocks.
-                    end = row.height + row.positions // _PAYOFFS_PER_BLOCK_MIN + ledger.page_blocks
-                    numbers.update(range(row.height // ledger.page_blocks, end // ledger.page_blocks + 1))
+            rows += [row for row in await self._settlements(underlying) if (underlying, row.expiry) in expiries]
+        numbers: set[int] = set()
+        for row in rows:
+            # One more page allows for other expiries whose payoffs are booked in the same blocks.
+            end = row.height + row.positions // _PAYOFFS_PER_BLOCK_MIN + ledger.page_blocks
+            numbers.update(range(row.height // ledger.page_blocks, end // ledger.page_blocks + 1))
         kept = ledger.pages(range(await ledger.first_height(), (await self._account()).height + 1))
         return [page for page in kept if page.start // ledger.page_blocks in numbers]

@@ -7,7 +7,7 @@ price and a margin from the leverage.
 from collections.abc import Iterable
 from datetime import datetime
 from decimal import Decimal
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._book import OrderBook
 from .._documents import Account, Fill, OrderResult, Receipt
@@ -17,6 +17,9 @@ from ..models import (
     AccountOrder,
     Candle,
     FeeTier,
+    FundingHour,
+    FundingPayment,
+    FundingRate,
     Greeks,
     LedgerEvent,
     Mark,
@@ -30,6 +33,7 @@ from ..models import (
 )
 from ._client_ids import ClientIds
 from ._description import CURRENCY, CURRENCY_STEP
+from ._leverage import NOTIONAL_MAX, LeverageTier
 from ._library import Structure
 from ._order_request import NewOrder
 from ._own_trades import OwnTrade
@@ -39,6 +43,8 @@ from ._symbols import symbol_of
 
 _QUANTITY_MAX: int = 100_000
 _PRICE_MAX: int = 1_000_000
+# The network states a funding rate for this many hours.
+_RATE_HOURS: int = 8
 _INACTIVE_STATES: frozenset[str] = frozenset({"cancelOnly", "halted", "settling", "settled"})
 # ccxt's validators know only these three, so an expired order and a trigger that was rejected count as cancelled.
 _STATUSES: dict[str, str] = {"waiting": "open", "open": "open", "filled": "closed"}
@@ -47,6 +53,14 @@ _ORDER_KEYS: str = """
     timestamp datetime lastTradeTimestamp lastUpdateTimestamp type timeInForce postOnly reduceOnly side price
     triggerPrice stopPrice stopLossPrice takeProfitPrice amount filled remaining cost average fee
 """
+
+
+class _Best(NamedTuple):
+    """One side of the top of a book."""
+
+    price: Decimal | None
+    quantity: Decimal | None = None
+    volatility: Decimal | None = None
 
 
 class Structures:
@@ -68,19 +82,19 @@ class Structures:
 
     def market(self, contract: Instrument, taker: Decimal, maker: Decimal, premium_cap: Decimal) -> Structure:
         """`premiumCap` is no key of ccxt's. It is the largest share of an option's premium that its fee can be."""
-        is_option = contract.kind != "future"
-        expiry = milliseconds(contract.expiry)
+        is_option = contract.is_option
+        kind = {"future": "future", "perpetual": "swap"}.get(contract.kind, "option")
+        expiry = None if contract.expiry is None else milliseconds(contract.expiry)
         market = {
             "id": contract.name,
             "symbol": symbol_of(contract.name),
             **dict.fromkeys(("base", "baseId"), contract.underlying),
             **dict.fromkeys(("quote", "quoteId", "settle", "settleId"), CURRENCY),
-            **dict.fromkeys(("spot", "margin", "swap", "inverse"), False),
+            **dict.fromkeys(("spot", "margin", "inverse"), False),
             **dict.fromkeys(("contract", "linear"), True),
-            "type": "option" if is_option else "future",
+            "type": kind,
             "subType": "linear",
-            "future": not is_option,
-            "option": is_option,
+            **{each: each == kind for each in ("future", "swap", "option")},
             "active": contract.state not in _INACTIVE_STATES,
             "expiry": expiry,
             "expiryDatetime": self._exchange.iso8601(expiry),
@@ -103,15 +117,16 @@ class Structures:
         return dict(self._exchange.safe_market_structure(market))
 
     def ticker(self, contract: Instrument, day: Ticker | None) -> Structure:
-        """`day` is None for a contract that has never traded."""
+        """`day` is None for a contract that has no orders and has never traded."""
         last = day.last if day else None
         volume, turnover = (day.volume, day.turnover) if day else (Decimal(0), Decimal(0))
         first = day.open if day else None
         change = last - first if last and first else None
+        bid, ask = _best(contract, day)
         return {
             "symbol": symbol_of(contract.name),
             **self._now(),
-            **self._numbers(bid=contract.best_bid, ask=contract.best_ask, bidVolume=None, askVolume=None),
+            **self._numbers(bid=bid.price, ask=ask.price, bidVolume=bid.quantity, askVolume=ask.quantity),
             **self._numbers(open=first, high=day.high if day else None, low=day.low if day else None),
             **self._numbers(last=last, close=last, previousClose=None, change=change),
             **self._numbers(percentage=_ratio(change, first, 100), average=_middle(first, last)),
@@ -151,14 +166,18 @@ class Structures:
             **self._numbers(impliedVolatility=mark.volatility if mark else None, openInterest=contract.open_interest),
         }
 
-    def greeks(self, contract: Instrument, mark: Mark | Greeks, forward: Decimal | None) -> Structure:
+    def greeks(
+        self, contract: Instrument, day: Ticker | None, mark: Mark | Greeks, forward: Decimal | None
+    ) -> Structure:
         """As on other option venues, vega is for one point of volatility, and theta for one day."""
+        bid, ask = _best(contract, day)
         return {
             "symbol": symbol_of(contract.name),
             **self._now(),
-            **dict.fromkeys(("rho", "vanna", "volga", "charm", "bidSize", "askSize")),
-            **dict.fromkeys(("bidImpliedVolatility", "askImpliedVolatility")),
+            **dict.fromkeys(("rho", "vanna", "volga", "charm")),
             **self._prices(contract),
+            **self._numbers(bidPrice=bid.price, bidSize=bid.quantity, bidImpliedVolatility=bid.volatility),
+            **self._numbers(askPrice=ask.price, askSize=ask.quantity, askImpliedVolatility=ask.volatility),
             **self._numbers(delta=mark.delta, gamma=mark.gamma, vega=mark.vega_per_point, theta=mark.theta_per_day),
             **self._numbers(markImpliedVolatility=mark.volatility, underlyingPrice=forward),
             "info": mark.document,
@@ -187,6 +206,48 @@ class Structures:
             "info": trade.document,
         }
 
+    # Swaps
+
+    def funding_rate(self, rate: FundingRate) -> Structure:
+        """For one hour, like the past rates. The next payment is seconds away."""
+        payment = None if rate.period_end is None else milliseconds(rate.period_end)
+        return {
+            **dict.fromkeys(("nextFundingRate", "nextFundingTimestamp", "nextFundingDatetime", "estimatedSettlePrice")),
+            **dict.fromkeys(("previousFundingRate", "previousFundingTimestamp", "previousFundingDatetime")),
+            "symbol": symbol_of(rate.instrument),
+            **self._now(),
+            **self._numbers(fundingRate=rate.rate / _RATE_HOURS, interestRate=rate.carry / _RATE_HOURS),
+            **self._numbers(markPrice=rate.index, indexPrice=rate.index),
+            "fundingTimestamp": payment,
+            "fundingDatetime": self._exchange.iso8601(payment),
+            "interval": "1h",
+            "info": rate.document,
+        }
+
+    def past_funding_rate(self, name: str, hour: FundingHour, time: datetime) -> Structure:
+        rate = self._numbers(fundingRate=hour.rate)
+        return {"symbol": symbol_of(name), **rate, **self._time(time), "info": hour.document}
+
+    def funding_payment(self, payment: FundingPayment, time: datetime) -> Structure:
+        return {
+            "id": f"{payment.instrument}-{milliseconds(payment.time)}",
+            "symbol": symbol_of(payment.instrument),
+            **self._time(time),
+            "type": "funding",
+            "code": CURRENCY,
+            **self._numbers(amount=payment.amount, rate=None),
+            "info": payment.document,
+        }
+
+    def leverage_tier(self, name: str, tier: LeverageTier) -> Structure:
+        return {
+            "symbol": symbol_of(name),
+            "currency": CURRENCY,
+            **self._numbers(tier=1, minNotional=0, maxNotional=NOTIONAL_MAX),
+            **self._numbers(maintenanceMarginRate=tier.maintenance_rate, maxLeverage=tier.leverage_max),
+            "info": {"priceRange": f"{tier.price_range:f}", "initialMarginRate": f"{tier.initial_rate:f}"},
+        }
+
     # The account
 
     def balance(self, account: Account) -> Structure:
@@ -199,7 +260,10 @@ class Structures:
         return {CURRENCY: amounts, **by_kind, **self._now(), "info": account.document}
 
     def position(self, position: MarkedPosition, account: Account) -> Structure:
-        """Margin belongs to the whole portfolio, so the collateral, leverage and margin ratio rest on its equity."""
+        """Margin belongs to the whole portfolio, so the collateral, leverage and margin ratio rest on its equity.
+
+        A swap's `entryPrice` is its break-even price, so its `unrealizedPnl` includes the funding so far.
+        """
         mark, size = position.mark_price, abs(position.quantity)
         notional = None if mark is None else size * mark
         profit = None if mark is None else (mark - position.average_price) * position.quantity
@@ -215,7 +279,7 @@ class Structures:
             "hedged": False,
             **self._numbers(contracts=size, contractSize=1, entryPrice=position.average_price, markPrice=mark),
             **self._numbers(notional=notional, collateral=equity, leverage=_ratio(notional, equity)),
-            **self._numbers(unrealizedPnl=profit, percentage=_ratio(profit, size * position.average_price, 100)),
+            **self._numbers(unrealizedPnl=profit, percentage=_ratio(profit, size * abs(position.average_price), 100)),
             **self._numbers(marginRatio=_ratio(account.maintenance_margin or None, equity)),
             "info": position.document,
         }
@@ -393,6 +457,14 @@ class Structures:
     def _number(self, amount: object) -> Any:
         """A float, unless the exchange's setting `number` names another type."""
         return None if amount is None else self._exchange.parse_number(f"{Decimal(str(amount)):f}")
+
+
+def _best(contract: Instrument, day: Ticker | None) -> tuple[_Best, _Best]:
+    """The bid and the ask. Only the node's ticker has their sizes, and each size must come with its own price."""
+    if day is None:
+        return _Best(contract.best_bid), _Best(contract.best_ask)
+    bid = _Best(day.best_bid, day.best_bid_quantity, day.bid_volatility)
+    return bid, _Best(day.best_ask, day.best_ask_quantity, day.ask_volatility)
 
 
 def _time_in_force(name: str | None, is_post_only: bool | None) -> Structure:

@@ -19,6 +19,7 @@ from ._frameworks import register
 from ._library import Params, Structure
 from ._market_watches import MarketWatches
 from ._statements import Statements
+from ._swaps import Swaps
 
 __all__ = ["AsyncNovation"]
 
@@ -28,7 +29,7 @@ T = TypeVar("T")
 _HISTORY_READS_MAX: int = 2
 
 
-class AsyncNovation(MarketWatches, AccountWatches, Batches, Statements, TradingFees, Asynchronous, Exchange):  # type: ignore[misc]
+class AsyncNovation(MarketWatches, AccountWatches, Batches, Statements, Swaps, TradingFees, Asynchronous, Exchange):  # type: ignore[misc]
     """ccxt's unified methods on an `AsyncClient`. It takes the settings of `Novation`, and needs `await close()`."""
 
     def __init__(self, config: Params = None) -> None:

@@ -1,5 +1,7 @@
 """The class of each event of a stream, and the two classes that no Swift type gives."""
 
+from dataclasses import field
+
 from .._instrument import Instrument
 from .._model import Model
 from . import _answers
@@ -7,6 +9,7 @@ from . import _answers
 
 class InstrumentSnapshot(Model):
     instruments: list[Instrument]
+    perpetuals: list[Instrument] = field(default_factory=list)
     height: int
 
 
@@ -20,6 +23,10 @@ class SpeculativeEvent(Model):
 _NAMES: dict[type[Model], str] = {
     _answers.InstrumentEvent: "instrument",
     InstrumentSnapshot: "instrumentSnapshot",
+    _answers.PerpetualEvent: "perpetual",
+    _answers.PerpetualGreeks: "perpetualGreeks",
+    _answers.PerpetualSettlementEvent: "perpetualSettlement",
+    _answers.FundingEvent: "funding",
     _answers.Measure: "measure",
     _answers.MeasureSnapshot: "measureSnapshot",
     _answers.ExpiryGreeks: "expiryGreeks",
