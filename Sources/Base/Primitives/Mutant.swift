@@ -39,6 +39,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case lostHedgeUnrepaired, repairTradesDoubtedOptions, basisUnbounded, closingOnUnusablePrice
   // Perpetuals.
   case fundingIgnoresOutage, premiumCountsWithdrawnOrder, premiumCountsUncoveredOrder, premiumUnlimited
+  case premiumIgnoresGapAllowance, premiumIgnoresOwnersActions, premiumPassesBlockedBook
   case watchIgnoresFunding, settlementForgetsFunding, fullCollateralHoldsPerpetual
   // Exits and amendments.
   case restingOrdersBlockExit, unfilledStopVanishes, amendedTotalIgnoresFills

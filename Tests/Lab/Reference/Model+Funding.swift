@@ -102,12 +102,33 @@ extension Model {
       case .book(let change): changedBooks.insert(change.instrument)
       case .stateChanged(let id, _), .auctionCalled(let id, _, _): changedBooks.insert(id)
       case .measure(let event): changedBooks.insert(InstrumentID(perpetualOf: event.entry.measure.underlying))
+      case .trade(let trade): noteBooks(after: [trade])
+      case .comboTrade(let combo): noteBooks(after: combo.legs)
+      case .negotiatedTrade(let deal): noteBooks(after: deal.trades)
+      case .positionMoved(let from, let to, let id, _, _, _):
+        changedBooks.insert(id)
+        for account in [from, to] { noteBooks(of: account) }
+      case .positionsTransferred(let transfer): noteBooks(of: transfer.to)
+      case .triggerFired(_, let account, _, _), .waterfall(_, _, let account, _): noteBooks(of: account)
       default: break
       }
     }
     for id in changedBooks { measureBook(id) }
     measuredEvents = state.events.count
     changedBooks = []
+  }
+
+  /// The account acts or has traded, so its orders may be worth less to a taker.
+  mutating func noteBooks(of account: AccountID) {
+    guard !state.fundings.isEmpty else { return }
+    changedBooks.formUnion(state.ordersOf(account).map(\.instrument))
+  }
+
+  private mutating func noteBooks(after trades: [TradeEvent]) {
+    for trade in trades {
+      changedBooks.insert(trade.instrument)
+      for account in [trade.taker, trade.maker] { noteBooks(of: account) }
+    }
   }
 
   mutating func measureBook(_ id: InstrumentID) {
@@ -127,14 +148,25 @@ extension Model {
     }
     let best = state.orders.values.filter { $0.instrument == id && $0.side == side && profit($0) > 0 }
       .sorted { (-profit($0), $0.priority) < (-profit($1), $1.priority) }
+    guard let first = best.first, isInBand(id, first.price) else { return 0 }
     var sum: Int128 = 0
     var left = depth
-    for order in best.prefix(64) where !order.reduceOnly && isInBand(id, order.price) && isCovered(order.account) {
+    for order in best.prefix(64) where !order.reduceOnly && isCovered(order.account) && needsNoAllowance(order) {
       let lots = min(left, order.shown, allowed(order))
       sum += Int128(lots) * profit(order)
       left -= lots
     }
     return sum / Int128(depth)
+  }
+
+  /// Whether the owner would have no gap debt if all its orders on that side of the book filled at this one's price.
+  private func needsNoAllowance(_ order: Order) -> Bool {
+    guard countsGaps else { return true }
+    let lots = state.ordersOf(order.account).filter { $0.instrument == order.instrument && $0.side == order.side }
+      .reduce(0) { $0 + $1.remaining }
+    let risk = gapRisk(held(by: order.account), fills: [order.part(lots)])
+    let fee = Int128(lots) * feePerLot(order.instrument.underlying)
+    return inForce.underlyings.indices.map(risk.worst).reduce(0, +) <= risk.equity - fee
   }
 
   // MARK: PERP-9

@@ -94,7 +94,6 @@ extension Model {
     else { throw Rejection(.badQuantity) }
     let isNone = limits.quantity == 0 && limits.delta == 0 && limits.vega == 0 && limits.trades == 0
     state.guards[MakerKey(account: account, underlying: limits.underlying)] = isNone ? nil : Guard(limits: limits)
-    changedBooks.insert(InstrumentID(perpetualOf: limits.underlying))
   }
 
   private func key(of order: Order) -> MakerKey {

@@ -147,7 +147,10 @@ extension Model {
           state: .opened, closedHeight: lock.height, openedHeight: block.height, fee: pending.fee)
         resolve(pending, as: seal, rejection: transaction == nil ? .badSeal : nil)
         rememberClientID(of: pending.transaction, hash: pending.hash)
-        if let transaction { run(transaction) }
+        if let transaction {
+          noteBooks(of: transaction.account)
+          run(transaction)
+        }
         outcomes.append(state.outcome)
       }
     }

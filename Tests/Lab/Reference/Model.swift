@@ -244,6 +244,7 @@ public struct Model: Sendable {
     state.quotes = 0
     do throws(Rejection) {
       let transaction = try admit(input)
+      noteBooks(of: transaction.account)
       useNonce(of: transaction)
       renewLease(transaction.account, transaction.signer)
       if let envelope = transaction.envelope {

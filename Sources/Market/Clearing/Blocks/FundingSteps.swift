@@ -4,8 +4,9 @@
 // could replace them. Orders arrive only in transactions, which include the engine's own. The house therefore measures before
 // each transaction, before new prices and at the end of the block.
 //
-// It measures only the books that the events since the last time name. Those are the same on every node, whatever it has rolled
-// back or rebuilt. That matters, because a value also depends on the cover of the orders' owners.
+// A value also depends on the orders' owners, who could take their margin away after each index and bring it back before the next.
+// So a book is measured if it has changed, and if an account with an order in it has acted or traded. Only transactions and events
+// decide that. They are the same on every node, whatever it has rolled back or rebuilt.
 
 import Governance
 import Primitives
@@ -26,15 +27,17 @@ extension ClearingHouse {
     }
   }
 
-  /// Notes that a taker may find less in the underlying's perpetual. It is for changes that no event shows, too.
-  mutating func outdatePremium(of underlying: UnderlyingID) { progress.changedPerpetuals |= 1 << underlying }
+  /// Notes that an account is about to act, so that a taker may then get less from its orders.
+  mutating func outdatePremiums(of account: AccountIndex) {
+    progress.changedPerpetuals |= market.perpetuals(orderedBy: account)
+  }
 
-  /// Measures the perpetuals whose books or states have changed since the last call in this block.
+  /// Measures the perpetuals in which a taker may find less than at the last call in this block.
   mutating func measureChangedPremiums() {
     guard !market.marks.perpetuals.isEmpty, !Mutant.has(.premiumCountsWithdrawnOrder) else { return }
     invariant(!market.transaction.isOpen, "a book is measured inside a transaction, which may yet be rolled back")
     for index in progress.measuredEvents..<market.log.events.count {
-      if let underlying = market.log.events[index].kind.underlyingOfChangedPerpetual { outdatePremium(of: underlying) }
+      progress.changedPerpetuals |= market.perpetuals(affectedBy: market.log.events[index].kind)
     }
     progress.measuredEvents = market.log.events.count
 
@@ -47,14 +50,53 @@ extension ClearingHouse {
   }
 }
 
-extension EventKind {
-  /// The underlying in whose perpetual a taker may find less after this event than before.
-  fileprivate var underlyingOfChangedPerpetual: UnderlyingID? {
-    switch self {
-    case .book(let change): change.instrument.isPerpetual ? change.instrument.underlying : nil
-    case .stateChanged(let id, _), .auctionCalled(let id, _, _): id.isPerpetual ? id.underlying : nil
-    case .measure(let event): event.entry.measure.underlying
-    default: nil
+// These return sets of perpetuals, with a bit for each underlying.
+extension MarketState {
+  /// Those in which a taker may find less after the event than before.
+  fileprivate func perpetuals(affectedBy event: EventKind) -> UInt64 {
+    switch event {
+    case .book(let change): change.instrument.perpetualBit
+    case .stateChanged(let id, _), .auctionCalled(let id, _, _): id.perpetualBit
+    case .measure(let event): InstrumentID(perpetualOf: event.entry.measure.underlying).perpetualBit
+    case .trade(let trade): perpetuals(affectedBy: trade)
+    case .comboTrade(let combo): perpetuals(affectedBy: combo.legs)
+    case .negotiatedTrade(let deal): perpetuals(affectedBy: deal.trades)
+    case .positionMoved(let from, let to, let id, _, _, _):
+      id.perpetualBit | perpetuals(orderedBy: from) | perpetuals(orderedBy: to)
+    case .positionsTransferred(let transfer): perpetuals(orderedBy: transfer.to)
+    case .triggerFired(_, let account, _, _), .waterfall(_, _, let account, _): perpetuals(orderedBy: account)
+    default: 0
     }
   }
+
+  private func perpetuals(affectedBy trades: [TradeEvent]) -> UInt64 {
+    var affected: UInt64 = 0
+    for trade in trades { affected |= perpetuals(affectedBy: trade) }
+    return affected
+  }
+
+  /// A trade in the perpetual itself changes its depth, even off the book.
+  private func perpetuals(affectedBy trade: TradeEvent) -> UInt64 {
+    trade.instrument.perpetualBit | perpetuals(orderedBy: trade.taker) | perpetuals(orderedBy: trade.maker)
+  }
+
+  private func perpetuals(orderedBy id: AccountID) -> UInt64 {
+    guard let account = portfolios.find(id) else { return 0 }
+    return perpetuals(orderedBy: account)
+  }
+
+  /// Those in which the account has an open order.
+  fileprivate func perpetuals(orderedBy account: AccountIndex) -> UInt64 {
+    guard !Mutant.has(.premiumIgnoresOwnersActions) else { return 0 }
+    var ordered: UInt64 = 0
+    for number in marks.perpetuals where portfolios.holding(account, number)?.hasOrders == true {
+      ordered |= marks[number].id.perpetualBit
+    }
+    return ordered
+  }
+}
+
+extension InstrumentID {
+  /// Zero unless it is a perpetual.
+  fileprivate var perpetualBit: UInt64 { isPerpetual ? 1 << underlying : 0 }
 }

@@ -50,6 +50,7 @@ extension ClearingHouse {
       market.commands.use(command, by: holder)
     }
     if let opened, let account = market.portfolios.find(opened.account) {
+      outdatePremiums(of: account)
       run(opened, account: account)
     } else {
       market.transaction.outcome.reject(.badSeal)

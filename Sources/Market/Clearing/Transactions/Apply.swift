@@ -32,6 +32,7 @@ extension ClearingHouse {
     defer { market.transaction.close() }
     do throws(Rejection) {
       let (transaction, account) = try admit(input)
+      outdatePremiums(of: account)
       if transaction.actions[0].isSealed, let envelope = transaction.envelope {
         trading.renewLease(of: transaction.signer, account: account, in: market)
         try SealedOrders.enqueue(

@@ -15,9 +15,7 @@ extension ClearingHouse {
     case .trigger(let trigger): try trading.placeTrigger(trigger, at: place, account: account, in: &market)
     case .linked(let linked): try trading.placeLinked(linked, at: place, account: account, in: &market)
     case .quote(let quotes): try trading.quote(quotes, at: place, account: account, in: &market)
-    case .protect(let limits):
-      try trading.protect(limits, account: account, in: market)
-      outdatePremium(of: limits.underlying)
+    case .protect(let limits): try trading.protect(limits, account: account, in: market)
     case .lease(let span): try trading.setLease(span, of: signer, account: account, in: market)
     case .createCombo(let legs): try trading.createCombo(legs, account: account, in: &market)
 

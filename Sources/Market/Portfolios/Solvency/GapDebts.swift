@@ -175,6 +175,16 @@ extension Portfolios {
     return loss
   }
 
+  /// Whether an account would owe nothing in any gap after a fill at the highest fee, so that no allowance could refuse it.
+  /// It records nothing.
+  public mutating func hasNoGapDebt(_ account: AccountIndex, after fill: Hypothesis) -> Bool {
+    guard marks.countsGaps else { return true }
+    let equityAfter = equity(account) &- marks.cost(of: fill)
+    let lossBound = gapLossBound(account)
+    if lossBound.saturatingAdding(abs(fill.lots) &* marks.lots[fill.instrument].swing) <= equityAfter { return true }
+    return gapRisk(of: account, equity: equityAfter, after: [fill]).shortfall == 0
+  }
+
   /// An upper bound on `worstGapLoss` that is much cheaper. It differs between nodes, so no outcome may depend on it.
   private mutating func gapLossBound(_ account: AccountIndex) -> Amount {
     var bound: Amount = 0

@@ -4,6 +4,9 @@
 // premium up therefore gives money to the first who takes it. A period counts the least value that it has seen, so an order
 // earns nothing unless it stood there throughout.
 //
+// Every doubt counts against the premium. A trader can therefore push it towards zero, for example with tiny orders that use up
+// a measurement, but can raise it only by offering money.
+//
 // For example, the index is 100,000, the fee is 30 and the depth is one contract. Half a contract is bid at 100,130, and more
 // at 100,000. The first bid pays 100 beyond the index and the fee, and the others nothing, so the bids' value is 50.
 
@@ -55,9 +58,13 @@ extension Trading {
       guard profit > 0, lotsLeft > 0, ordersLeft > 0 else { break }
       let orders = level.queue.prefix(ordersLeft)
       ordersLeft -= orders.count
-      guard band?.contains(level.price) ?? true else { continue }
+      guard band?.contains(level.price) ?? true else {
+        if Mutant.has(.premiumPassesBlockedBook) { continue }
+        // A taker stops at an order beyond the band, and never reaches those behind it (B2).
+        break
+      }
       for order in orders where lotsLeft > 0 {
-        let lots = min(lotsLeft, firmLots(of: order, in: &market))
+        let lots = min(lotsLeft, firmLots(of: order, number, in: &market))
         sum += Int128(lots) * Int128(profit)
         lotsLeft -= lots
       }
@@ -72,10 +79,16 @@ extension Trading {
 
   /// The lots that a resting order shows and would have to give. An order that a taker would only cancel costs its owner nothing,
   /// so it must earn nothing.
-  private func firmLots(of order: BookOrder, in market: inout MarketState) -> Quantity {
+  private func firmLots(of order: BookOrder, _ number: InstrumentIndex, in market: inout MarketState) -> Quantity {
     // The position behind a reduce-only order can be moved away without a change in the book.
     guard let record = tables.orders[OrderKey(order.id)], !record.reduceOnly else { return 0 }
     guard market.portfolios.isCovered(order.account) || Mutant.has(.premiumCountsUncoveredOrder) else { return 0 }
+    // Resting orders reserve no room in a gap allowance, and anybody can fill that. So they count only if they need none.
+    let openLots = market.portfolios.lots(order.account, number).open(record.side)
+    let fill = Hypothesis(instrument: number, lots: record.side.sign * openLots, price: record.price, fills: true)
+    guard market.portfolios.hasNoGapDebt(order.account, after: fill) || Mutant.has(.premiumIgnoresGapAllowance) else {
+      return 0
+    }
     guard record.quote, let lotsMax = protectedLots(record, in: market) else { return order.shown }
     return min(order.shown, lotsMax)
   }

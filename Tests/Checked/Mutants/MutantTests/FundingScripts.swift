@@ -34,6 +34,34 @@ func premiumOfUncoveredBid() -> String? {
   return market.fundingTotal == 0 ? nil : "a bid without margin earned funding"
 }
 
+/// The violation, if a bid earns the premium although a gap allowance could refuse its fill.
+func premiumOfBidWithGapDebt() -> String? {
+  let market = ScriptedMarket.withPerpetual { $0.liquidation = LiquidationParameters() }
+  market.order(ScriptedMarket.alice, .buy, at: 100_100)
+  market.passPeriods(2)
+  return market.fundingTotal == 0 ? nil : "a bid that needs the gap allowance earned funding"
+}
+
+/// The violation, if a bid earns the premium although the money behind it was away between two rounds.
+func premiumOfBidWhoseMoneyLeaves() -> String? {
+  let market = ScriptedMarket.withPerpetual { $0.liquidation = LiquidationParameters() }
+  market.order(ScriptedMarket.carol, .buy, at: 100_100)
+  market.passPeriods(1)
+  market.submit(ScriptedMarket.carol, [.transfer(to: AccountID(ScriptedMarket.bob), amount: usd(9_975_000))])
+  market.submit(ScriptedMarket.bob, [.transfer(to: AccountID(ScriptedMarket.carol), amount: usd(9_975_000))])
+  market.passPeriods(1)
+  return market.fundingTotal == 0 ? nil : "a bid earned funding while its money was away"
+}
+
+/// The violation, if a bid earns the premium although one beyond the band keeps takers from it.
+func premiumOfBlockedBid() -> String? {
+  let market = ScriptedMarket.withPerpetual { $0.trading.bandOfIndex = 10_000 }
+  market.order(ScriptedMarket.bob, .buy, at: 100_100)
+  market.order(ScriptedMarket.bob, .buy, at: 102_000)
+  market.passPeriods(2)
+  return market.fundingTotal == 0 ? nil : "a bid that no taker could reach earned funding"
+}
+
 /// The violation, if the premium exceeds its limit.
 func premiumBeyondLimit() -> String? {
   let market = ScriptedMarket.withPerpetual()
@@ -73,12 +101,13 @@ extension ScriptedMarket {
   private static let perpetual: InstrumentID = InstrumentID(perpetualOf: 0)
 
   /// Alice has 20,000 USD, and the others ten million. The first period has just begun.
-  fileprivate static func withPerpetual() -> ScriptedMarket {
+  fileprivate static func withPerpetual(configure: (inout MarketGenesis) -> Void = { _ in }) -> ScriptedMarket {
     ScriptedMarket { genesis in
       genesis.clockRate = 28_800
       genesis.listings = [Listing(instrument: perpetual, tick: tick, lot: 1)]
       genesis.fees = FeeSchedule(taker: 0, maker: 0)
       genesis.accounts[0].amount = usd(20_000)
+      configure(&genesis)
     }
   }
 

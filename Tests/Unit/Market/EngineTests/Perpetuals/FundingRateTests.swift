@@ -167,14 +167,70 @@ struct FundingRateTests: RiskSuite {
     #expect(venue.nextPremium() == premiumPpb)
   }
 
-  @Test func `PERP-6: hidden lots, reduce-only orders and bids beyond the band earn nothing`() {
-    let venue = perpetualMarket { $0.trading.bandOfIndex = 10_000 }
+  @Test func `PERP-6: hidden lots and reduce-only orders earn nothing`() {
+    let venue = perpetualMarket()
     venue.trade(alice, -1_000, perpetual)
     let closing = PlaceOrder(instrument: perpetual, side: .buy, quantity: 1_000, price: usd(100_200), reduceOnly: true)
     let iceberg = PlaceOrder(instrument: perpetual, side: .buy, quantity: 1_000, price: usd(100_100), display: 10)
     #expect(venue.act(alice, .place(closing)) == nil && venue.act(bob, .place(iceberg)) == nil)
-    #expect(venue.order(carol, 1_000, perpetual, at: 102_000) == nil)
     #expect(venue.nextPremium() == 100_000)
+  }
+
+  @Test func `PERP-6: a bid earns nothing while one beyond the band keeps takers from it`() {
+    let venue = perpetualMarket { $0.trading.bandOfIndex = 10_000 }
+    venue.order(maker, 1_000, perpetual, at: 100_100)
+    #expect(venue.order(maker, 1, perpetual, at: 102_000) == nil)
+    let sale = PlaceOrder(instrument: perpetual, side: .sell, quantity: 100, price: usd(100_100), timeInForce: .ioc)
+    venue.act(alice, .place(sale))
+    #expect(venue.held(alice, perpetual) == 0 && venue.nextPremium() == 0)
+  }
+
+  @Test func `PERP-6: a bid that a gap allowance could refuse earns nothing`() {
+    // All of her bids together would lose 33,333 in a gap, and they pay 100 more than the mark.
+    for (funds, premiumPpb) in [(33_400, 0), (33_500, 1_000_000)] as [(Int64, Int64)] {
+      let venue = perpetualMarket(funds: [funds])
+      for _ in 0..<10 { #expect(venue.order(alice, 100, perpetual, at: 100_100) == nil) }
+      #expect(venue.nextPremium() == premiumPpb)
+    }
+  }
+
+  @Test func `PERP-6: a bid earns nothing if the money behind it is away between two rounds`() {
+    let venue = perpetualMarket(funds: [40_000, 1_000_000])
+    venue.order(alice, 1_000, perpetual, at: 100_100)
+    venue.endPeriods()
+    #expect(venue.act(alice, .transfer(to: AccountID(bob), amount: usd(20_000))) == nil)
+    #expect(venue.act(bob, .transfer(to: AccountID(alice), amount: usd(20_000))) == nil)
+    venue.endPeriods()
+    #expect(venue.fundingTotal == 0)
+    venue.endPeriods()
+    #expect(venue.fundingTotal == usd(500))
+  }
+
+  @Test func `PERP-6: a quote counts less once a fill in another book has used up its protection`() {
+    let dated = future(inDays: 400)
+    let venue = perpetualMarket(forwards: [dated: 0])
+    let limits = Protection(underlying: 0, window: Duration64.minute, quantity: 1_000)
+    let quotes = [dated, perpetual].map {
+      Quote(instrument: $0, bidPrice: usd(100_100), bidQuantity: 1_000, askPrice: usd(101_000), askQuantity: 1_000)
+    }
+    #expect(venue.act(maker, .protect(limits), .quote(quotes)) == nil)
+    venue.endPeriods()
+    venue.order(alice, -990, dated, at: 100_100)
+    // This clears the count before the next index.
+    venue.act(maker, .protect(limits))
+    venue.endPeriods()
+    #expect(venue.funding?.rate.premiumPpb == 100_000)
+  }
+
+  @Test func `PERP-6: dust that hides a bid for a moment counts in its place`() {
+    let venue = perpetualMarket()
+    venue.order(maker, 1_000, perpetual, at: 100_100)
+    venue.endPeriods()
+    let dust = Array(repeating: venue.place(1, perpetual, at: 100_101), count: 64)
+    venue.block([venue.market.transaction(alice, dust)])
+    venue.act(alice, .cancel(.all))
+    venue.endPeriods()
+    #expect(venue.funding?.rate.premiumPpb == 646_400)
   }
 
   @Test func `PERP-6: a bid whose owner lacks the margin for it earns nothing`() {
