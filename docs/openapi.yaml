@@ -8767,7 +8767,7 @@ components:
         trades:
           type: integer
         bestBid:
-          description: "Null unless it is a listed instrument, as are `bestAsk` and `markPrice`."
+          description: "Null unless it is a listed instrument, as are `bestAsk` and `markPrice`. A combo's includes what its legs' books offer."
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
@@ -8779,6 +8779,18 @@ components:
           oneOf:
             - $ref: "#/components/schemas/Decimal"
             - type: "null"
+        bestBidQuantity:
+          description: "The contracts shown at the best bid; absent without one."
+          $ref: "#/components/schemas/Decimal"
+        bestAskQuantity:
+          description: "The contracts shown at the best ask; absent without one."
+          $ref: "#/components/schemas/Decimal"
+        bidVolatility:
+          description: "The implied volatility of an option's best bid, as a fraction; absent if no volatility gives that price."
+          $ref: "#/components/schemas/Decimal"
+        askVolatility:
+          description: "The same for the best ask."
+          $ref: "#/components/schemas/Decimal"
         fundingRate:
           description: "Only for a listed perpetual: its rate in `/v1/funding`."
           $ref: "#/components/schemas/Decimal"

@@ -43,10 +43,10 @@ public struct Candle: Hashable, Sendable {
 extension Candle {
   init(_ price: Price, at time: Timestamp) { self.init(time: time, open: price, high: price, low: price, close: price) }
 
-  init(_ trade: TradeView) {
-    self.init(trade.price, at: trade.timestamp)
-    (volume, trades) = (trade.quantity, 1)
-    turnover = Amount(clamping: Int128(trade.price / Limits.pricePerLot) * Int128(trade.quantity))
+  init(trading quantity: Quantity, for price: Price, at time: Timestamp) {
+    self.init(price, at: time)
+    (volume, trades) = (quantity, 1)
+    turnover = Amount(clamping: Int128(price / Limits.pricePerLot) * Int128(quantity))
   }
 }
 

@@ -63,7 +63,11 @@ struct MarketTracker {
           let key = HistoryKeys.trades(of: trade.instrument) + HistoryCursor(time, trade.trade).key
           changes.append((key, SavedTrade(trade).wireBytes))
           tradeKeys += key
-          add(Candle(trade), to: .trades(trade.instrument))
+          add(Candle(trading: trade.quantity, for: trade.price, at: time), to: .trades(trade.instrument))
+        }
+        // A combo has candles of its net prices, although its trades are kept only as those of its legs.
+        if case .comboTrade(let trade) = event.kind {
+          add(Candle(trading: trade.quantity, for: trade.price, at: time), to: .trades(trade.combo))
         }
       }
     }

@@ -66,11 +66,21 @@ struct TickerQuery: AsyncParsableCommand {
     add("24h turnover", money: ticker.turnover)
     facts.add("24h trades", String(ticker.trades))
     add("best bid", money: ticker.bestBid)
+    facts.add("bid quantity", ticker.bestBidQuantity.map(HumanText.decimal))
+    facts.add("bid volatility", percent(ticker.bidVolatility))
     add("best ask", money: ticker.bestAsk)
+    facts.add("ask quantity", ticker.bestAskQuantity.map(HumanText.decimal))
+    facts.add("ask volatility", percent(ticker.askVolatility))
     add("mark", money: ticker.markPrice)
     facts.add("funding", ticker.fundingRate.map(FundingText.describe))
     let startsLate = ISO8601.parse(ticker.coverage.fromTime) ?? 0 > ISO8601.parse(ticker.from) ?? 0
     return facts.render(style: style) + (startsLate ? ticker.coverage.warning(lacking: "prices", style) : "")
+  }
+
+  /// Such as "55.12 %", rounded to two decimals.
+  private static func percent(_ fraction: String?) -> String? {
+    guard let billionths = Decimal.parse(fraction ?? "", scale: 9) else { return nil }
+    return Decimal.format(billionths.saturatingAdding(50_000) / 100_000, scale: 2) + " %"
   }
 }
 

@@ -52,10 +52,18 @@ package struct TickerDocument: Codable, Sendable {
   /// The sum of price times quantity, in USD.
   package let turnover: DecimalText
   package let trades: Int64
-  /// Null unless it is a listed instrument, as are `bestAsk` and `markPrice`.
+  /// Null unless it is a listed instrument, as are `bestAsk` and `markPrice`. A combo's includes what its legs' books offer.
   @Nullable package var bestBid: DecimalText?
   @Nullable package var bestAsk: DecimalText?
   @Nullable package var markPrice: DecimalText?
+  /// The contracts shown at the best bid; absent without one.
+  package let bestBidQuantity: DecimalText?
+  /// The contracts shown at the best ask; absent without one.
+  package let bestAskQuantity: DecimalText?
+  /// The implied volatility of an option's best bid, as a fraction; absent if no volatility gives that price.
+  package let bidVolatility: DecimalText?
+  /// The same for the best ask.
+  package let askVolatility: DecimalText?
   /// Only for a listed perpetual: its rate in `/v1/funding`.
   package var fundingRate: DecimalText?
   package let coverage: CoverageDocument

@@ -14,10 +14,10 @@ struct MarketRoutes: Sendable {
   /// What the state says about the subject of a request.
   private struct Present: Sendable {
     let point: ReadPoint
-    /// Nil for an underlying, and for an instrument that is not listed.
-    var instrument: InstrumentView?
-    /// The answer for such an instrument, unless it has traded.
+    /// The answer for an instrument that is not listed, unless it has traded.
     var absence: APIError?
+    /// Only a ticker reads them. An underlying has none.
+    var prices: PresentPrices?
     /// Nil unless it is a listed perpetual.
     var funding: FundingView?
   }
@@ -31,6 +31,10 @@ struct MarketRoutes: Sendable {
   /// The latest trades come from memory, so that asking for them does not start the index.
   func trades(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id = try api.instrumentID(context)
+    guard !id.isCombo else {
+      throw APIError.notFound(
+        "a combo's trades are those of its legs", hint: "Ask for one of its legs, or for its ticker.")
+    }
     let (page, options) = (try HistoryPage(request, limit: Self.pageSize), try ReadOptions(request))
     let (present, recent): (Present, [TradeView]) = try await api.read(options) { replica, point in
       (self.present(.trades(id), in: replica, at: point), replica.clearing.trades(id))
@@ -124,19 +128,22 @@ struct MarketRoutes: Sendable {
 
   func ticker(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let series = try series(context)
-    let (present, reader) = try await read(series, request)
+    let (present, reader) = try await read(series, request, withPrices: true)
     return try await offLoop {
       try requireKnown(series, present, reader)
       let (from, day, last) = try reader.day(of: series)
-      let (listed, point) = (present.instrument, present.point)
+      let (now, point) = (present.prices, present.point)
+      func volatility(of best: PresentPrices.Best?) -> String? { best?.volatility.map { Decimal.format($0, scale: 9) } }
       return APIResponse.json(
         TickerDocument(
           name: name(of: series), from: ISO8601.format(from), time: ISO8601.format(reader.coverage.time),
           open: day.map { money($0.open) }, high: day.map { money($0.high) }, low: day.map { money($0.low) },
-          last: (last ?? listed?.lastPrice).map(money), change: day.map { money($0.close &- $0.open) },
+          last: (last ?? now?.last).map(money), change: day.map { money($0.close &- $0.open) },
           volume: lots(day?.volume ?? 0), turnover: money(day?.turnover ?? 0), trades: day?.trades ?? 0,
-          bestBid: listed?.bestBid.map(money), bestAsk: listed?.bestAsk.map(money),
-          markPrice: listed?.markPrice.map(money), fundingRate: present.funding?.rate.text,
+          bestBid: now?.bid.map { money($0.price) }, bestAsk: now?.ask.map { money($0.price) },
+          markPrice: now?.mark.map(money), bestBidQuantity: now?.bid.map { lots($0.quantity) },
+          bestAskQuantity: now?.ask.map { lots($0.quantity) }, bidVolatility: volatility(of: now?.bid),
+          askVolatility: volatility(of: now?.ask), fundingRate: present.funding?.rate.text,
           coverage: coverage(from: reader.coverage.start),
           height: point.height, stateRoot: point.stateRoot, consistency: point.consistency))
     }
@@ -186,18 +193,26 @@ struct MarketRoutes: Sendable {
     }
   }
 
-  private func present(_ series: PriceSeries, in replica: borrowing Replica, at point: ReadPoint) -> Present {
+  private func present(
+    _ series: PriceSeries, in replica: borrowing Replica, at point: ReadPoint, withPrices: Bool = false
+  ) -> Present {
     guard case .trades(let id) = series else { return Present(point: point) }
-    let view = replica.clearing.instrument(id)
+    guard replica.clearing.instrument(id) != nil || replica.clearing.combo(id) != nil else {
+      return Present(point: point, absence: api.unlisted(id, in: replica))
+    }
     return Present(
-      point: point, instrument: view, absence: view == nil ? api.unlisted(id, in: replica) : nil,
+      point: point, prices: withPrices ? PresentPrices(of: id, in: replica.clearing) : nil,
       funding: replica.clearing.funding(of: id))
   }
 
   /// Waits until the index has the state that the request must see.
-  private func read(_ series: PriceSeries, _ request: Request) async throws -> (Present, MarketReader) {
+  private func read(_ series: PriceSeries, _ request: Request, withPrices: Bool = false) async throws -> (
+    Present, MarketReader
+  ) {
     let options = try ReadOptions(final: request)
-    let found: Present = try await api.read(options) { replica, point in present(series, in: replica, at: point) }
+    let found: Present = try await api.read(options) { replica, point in
+      present(series, in: replica, at: point, withPrices: withPrices)
+    }
     return (found, try await api.history.marketReader(at: found.point.height, within: options.timeout))
   }
 

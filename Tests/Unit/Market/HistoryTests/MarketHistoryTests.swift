@@ -129,6 +129,12 @@ extension Candle {
     #expect(try history.marketReader.day(of: .trades(tape.future)).from == 0)
   }
 
+  @Test func `HISTORY-5: a combo has candles of its net prices`() throws {
+    let day = try tape.history().marketReader.day(of: .trades(InstrumentID(combo: 1, of: 0)))
+    let count = tape.trades.count { $0.time >= day.from } / 2
+    #expect(count > 0 && day.candle?.trades == Int64(count) && day.candle?.volume == Quantity(count) && day.last == 0)
+  }
+
   @Test func `Trades and settlement prices are paged and filtered by time`() throws {
     let reader = try tape.history().marketReader
     var (page, numbers) = (HistoryPage(limit: 3), [UInt64]())

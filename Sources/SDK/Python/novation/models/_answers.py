@@ -1768,6 +1768,10 @@ class Ticker(Model):
     best_bid: Decimal | None
     best_ask: Decimal | None
     mark_price: Decimal | None
+    best_bid_quantity: Decimal | None = None
+    best_ask_quantity: Decimal | None = None
+    bid_volatility: Decimal | None = None
+    ask_volatility: Decimal | None = None
     funding_rate: Decimal | None = None
     coverage: Coverage
     height: int = field(compare=False)
