@@ -6,7 +6,7 @@ import ProfitSearch
 
 let usage = """
   usage: make search-profit ARGS='[OPTION VALUE]...'
-    --promises N   10 for the ten promises, or `outcomes` for the outcomes of whole runs (default: both)
+    --promises N   10 for the ten promises, `outcomes` for the outcomes of whole runs, or `funding` for perpetuals (default: all)
     --seed N       (default: 1)
     --seconds N    stop after this long (default: 60, unless --runs is given)
     --runs N       stop after this many runs

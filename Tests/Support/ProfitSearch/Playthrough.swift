@@ -1,4 +1,4 @@
-// What the search needs of its two kinds of plan: a way to breed them, and a way to play them.
+// What the search needs of each kind of plan: a way to breed it, and a way to play it.
 
 import Primitives
 
@@ -31,12 +31,20 @@ protocol Playthrough {
 
 extension Promises {
   func play(_ plan: Plan, isNarrated: Bool = false) -> any Playthrough {
-    self == .outcomes ? Episode(plan, isNarrated: isNarrated) : Run(plan, isNarrated: isNarrated)
+    switch self {
+    case .all: Run(plan, isNarrated: isNarrated)
+    case .outcomes: Episode(plan, isNarrated: isNarrated)
+    case .funding: FundingRun(plan, isNarrated: isNarrated)
+    }
   }
 
   /// Plays the plan, so that further genes can follow.
   func begin(_ plan: Plan) -> any Playthrough {
-    self == .outcomes ? Episode(beginning: plan) : Run(beginning: plan)
+    switch self {
+    case .all: Run(beginning: plan)
+    case .outcomes: Episode(beginning: plan)
+    case .funding: FundingRun(beginning: plan)
+    }
   }
 }
 

@@ -5,6 +5,8 @@ public enum Promises: String, CaseIterable, Sendable {
   case all = "10"
   /// The outcomes of whole runs. An `Episode` plays those plans.
   case outcomes
+  /// The funding of a perpetual. A `FundingRun` plays those plans.
+  case funding
 }
 
 /// A case that the rules leave out of a promise. The referee excuses it up to a bound that follows from the rule, and the
@@ -17,6 +19,8 @@ public enum Narrowing: Int, CaseIterable, Sendable {
   case paidExposure, namedDeposit, lostHedge
   /// The cases that the rules leave out of an outcome.
   case otherSide, waitingRepair, leftoverRisk
+  /// What the rules let traders earn by moving the funding.
+  case untakenPremium
 
   /// The promise, and what the loss measures.
   public var text: String {
@@ -41,6 +45,7 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     case .waitingRepair: "outcome 4: what a hedged account lost while its repair waited for a price"
     case .leftoverRisk:
       "outcome 4: what a hedged account lost beyond a tenth, through the risk that its repair had left"
+    case .untakenPremium: "funding: the premium that the coalition earned while anybody could have taken the orders"
     }
   }
 }

@@ -17,6 +17,7 @@ final class Scorecard {
     case harm, basis, jointExposure, fullAllowance, riskless, sleeper, recovery, otherMoney, protection, pendingSmile,
       narrowing
     case carry, carriedHedge, unseenLoss
+    case premium
   }
 
   /// The search keeps the best plan of each.

@@ -94,7 +94,11 @@ public struct Search {
   public init(seed: UInt64, promises: Promises = .all, drawsWorkLimits: Bool = false, hasNewTerms: Bool = false) {
     self.promises = promises
     self.hasNewTerms = hasNewTerms
-    breeder = promises == .outcomes ? EpisodeBreeder(seed: seed) : Breeder(seed: seed, drawsWorkLimits: drawsWorkLimits)
+    switch promises {
+    case .all: breeder = Breeder(seed: seed, drawsWorkLimits: drawsWorkLimits)
+    case .outcomes: breeder = EpisodeBreeder(seed: seed)
+    case .funding: breeder = FundingBreeder(seed: seed)
+    }
   }
 
   /// Plays one plan, and returns the kinds of breach that are new.

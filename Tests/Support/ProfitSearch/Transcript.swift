@@ -101,6 +101,7 @@ extension EventKind {
       ["a withdrawal of \(dollars(amount)) returns to \(name(account))"]
     case .bond(let account, let change, _) where change < 0:
       ["\(dollars(-change)) of a bond return to \(name(account))"]
+    case .funding(let event): ["a long \(name(event.instrument)) pays \(dollars(event.change * Limits.pricePerLot))"]
     case .measure(let event): ["\(event.entry.measure.text) is \(event.state)"]
     case .waterfall(let debtor, let layer, let payer, let amount):
       ["layer \(layer): \(name(payer)) pays \(dollars(amount)) for \(name(debtor))"]

@@ -63,6 +63,8 @@ final class Venue {
   static let pairedSeries: [(kind: InstrumentKind, strike: Int64)] = [
     (.future, 0), (.call, 950), (.call, 1_000), (.call, 1_100), (.put, 800), (.put, 950), (.put, 1_000), (.put, 1_100),
   ]
+  /// It is not among the `contracts`, and only a `FundingRun` lists it.
+  static let perpetual: InstrumentID = InstrumentID(perpetualOf: 0)
   static let firstIndices: [Price] = [usd(100_000), usd(4_000)]
   private static let basisMaxPpm: Int64 = 100_000
   private static let nearExpiry: Timestamp = 1_767_600_000 * Duration64.second
@@ -88,7 +90,7 @@ final class Venue {
   private(set) var height: Height = 0
   private var serial: UInt64 = 0
 
-  init(_ plan: Plan, hasGrace: Bool = true) {
+  init(_ plan: Plan, hasGrace: Bool = true, listsPerpetual: Bool = false) {
     var contracts: [InstrumentID] = []
     for (underlying, index) in indices.enumerated() {
       for days in [0, plan.has(.farExpiryInAMonth) ? 30 : 1] as [Int64] {
@@ -101,13 +103,15 @@ final class Venue {
     }
     let lot: Quantity = plan.has(.largeLots) ? 100 : 1
     let nearSeconds: Int64 = plan.has(.expiryInSeconds) ? 8 : plan.has(.expiryNearWindow) ? 1_805 : 7_200
-    let seconds = plan.has(.distantExpiries) ? 7 * 86_400 : nearSeconds
+    // The carry ignores the expiries of the next week (PERP-5).
+    let seconds = listsPerpetual ? 30 * 86_400 : plan.has(.distantExpiries) ? 7 * 86_400 : nearSeconds
     (self.contracts, self.lot) = (contracts, lot)
     time = Self.nearExpiry - seconds * Duration64.second
     volatility = plan.has(.highVolatility) ? 900_000 : 400_000
     skew = plan.has(.skewedSmiles) ? 60_000 : 0
     bases = plan.has(.distantExpiries) ? [4_000, 15_000, 4_000, 15_000] : [0, 0, 0, 0]
-    var genesis = Self.genesis(plan, at: time, contracts.map { Listing(instrument: $0, tick: Self.tick, lot: lot) })
+    let listed = contracts + (listsPerpetual ? [Self.perpetual] : [])
+    var genesis = Self.genesis(plan, at: time, listed.map { Listing(instrument: $0, tick: Self.tick, lot: lot) })
     if !hasGrace { genesis.liquidation.grace = 0 }
     var parameters = [ParameterValue(.sealing, 1), ParameterValue(.sealingWindowMilliseconds, 0)]
     overdueSeconds = plan.has(.defaultTimers) ? 6 * 3_600 : 30
