@@ -18,7 +18,8 @@ struct BenchCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "bench", abstract: "Measure faults, features and primitives. `novation bench` has the plain loads.",
     subcommands: [
-      Venue.self, Link.self, Shard.self, Private.self, Kill.self, Siege.self, Signatures.self, Stress.self, Etcd.self,
+      Venue.self, Link.self, Shard.self, Private.self, Kill.self, Siege.self, Signatures.self, Stress.self,
+      Holders.self, Etcd.self,
     ])
 }
 
