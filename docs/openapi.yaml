@@ -7710,7 +7710,7 @@ components:
       required: [expiry, price, positions, height, time]
       properties:
         expiry:
-          description: "For a perpetual, the time at which it was settled. For a perpetual that a quorum has ended, the time of its settlement."
+          description: "For a perpetual, the time at which it was settled."
           $ref: "#/components/schemas/Time"
         price:
           description: "Of the underlying."

@@ -74,7 +74,6 @@ package struct TickerDocument: Codable, Sendable {
 
 package struct SettlementPriceDocument: Codable, Sendable {
   /// For a perpetual, the time at which it was settled.
-  /// For a perpetual that a quorum has ended, the time of its settlement.
   package let expiry: TimeText
   /// Of the underlying.
   package let price: DecimalText
@@ -85,8 +84,7 @@ package struct SettlementPriceDocument: Codable, Sendable {
   package let time: TimeText
 
   init(_ settled: SettlementPrice) {
-    let end = settled.expiry == InstrumentID.perpetualExpiry ? settled.time : settled.expiry
-    (expiry, price, positions) = (ISO8601.format(end), money(settled.price), settled.positions)
+    (expiry, price, positions) = (ISO8601.format(settled.expiry), money(settled.price), settled.positions)
     (height, time) = (settled.height, ISO8601.format(settled.time))
   }
 }

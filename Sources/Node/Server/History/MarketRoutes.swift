@@ -154,9 +154,7 @@ struct MarketRoutes: Sendable {
     let underlying: UnderlyingID
     var perpetual: InstrumentID?
     switch try series(context) {
-    case .index(let id):
-      // The ending of a perpetual is no expiry, so only its own name finds it.
-      (underlying, page.until) = (id, min(page.until, InstrumentID.perpetualExpiry - 1))
+    case .index(let id): underlying = id
     case .trades(let id) where id.isPerpetual: (underlying, perpetual) = (id.underlying, id)
     case .trades(let id):
       guard !id.isCombo else { throw APIError.notFound("a combo is not settled", hint: "Ask for one of its legs.") }
