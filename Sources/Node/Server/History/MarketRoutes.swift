@@ -195,9 +195,8 @@ struct MarketRoutes: Sendable {
     _ series: PriceSeries, in replica: borrowing Replica, at point: ReadPoint, withPrices: Bool = false
   ) -> Present {
     guard case .trades(let id) = series else { return Present(point: point) }
-    guard replica.clearing.instrument(id) != nil || replica.clearing.combo(id) != nil else {
-      return Present(point: point, absence: api.unlisted(id, in: replica))
-    }
+    let isListed = id.isCombo ? replica.clearing.combo(id) != nil : replica.clearing.instrument(id) != nil
+    guard isListed else { return Present(point: point, absence: api.unlisted(id, in: replica)) }
     return Present(
       point: point, prices: withPrices ? PresentPrices(of: id, in: replica.clearing) : nil,
       funding: replica.clearing.funding(of: id))

@@ -16,7 +16,8 @@ extension NetworkTests {
       let devnet = try Devnet(Self.options, nodes: 1)
       defer { devnet.tearDown() }
       let callMark = try mark(Self.low, devnet)
-      let price = "\(10 * callMark - 3 * (try mark("ETH-PERP", devnet))).001"
+      let hedgeMark = try mark("ETH-PERP", devnet)
+      let price = "\(10 * callMark - 3 * hedgeMark).001"
       let legs = "--leg \(Self.low):10 --leg ETH-PERP:-3"
       let quote = try must(
         "rfq quote --taker alice \(legs) --side sell --quantity 1 --price=\(price) --valid 3m", by: "maker1", devnet)
