@@ -26,7 +26,7 @@ public struct FirmQuoteForm: Sendable {
       throw Self.refusal("before protocol version 7, one leg must have the ratio 1 or -1")
     }
     let listed = try await api.read(InstrumentsDocument.self, at: RequestPath("instruments"), timeout: timeout)
-    try checkQuantity(lot: try lot(among: listed.instruments))
+    try checkQuantity(lot: try lot(among: listed.contracts))
   }
 
   private func checkPrice() throws(CommandFailure) {

@@ -58,7 +58,7 @@ extension NetworkTests {
       return result.json
     }
 
-    private func payments(on devnet: Devnet, _ query: String = "") -> API.Answer {
+    private func payments(on devnet: Devnet, _ query: String = "") -> Answer {
       devnet.api(0).get("/v1/accounts/\(devnet.account("alice"))/funding" + query)
     }
 

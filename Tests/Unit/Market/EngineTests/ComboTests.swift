@@ -124,7 +124,7 @@ import Wire
     #expect(trades(market).first?.price == usd(-500))
     #expect(market.position(Market.bob, high) == 300)
     #expect(market.order(Market.alice, .buy, combo, 25_000_100, at: -500)?.error == .badQuantity)
-    let order = PlaceOrder(instrument: combo, side: .sell, quantity: 100, price: usd(1), reduceOnly: true)
+    let order = PlaceOrder(instrument: combo, side: .buy, quantity: 100, price: usd(-500), reduceOnly: true)
     #expect(market.act(Market.alice, .place(order)).rejection == .notReducing)
     _ = market.act(Market.authority, .setState(low, .halted))
     #expect(market.order(Market.alice, .buy, combo, 100, at: -500)?.error == .instrumentNotOpen)

@@ -61,10 +61,12 @@ private final class Desk {
     let price = try #require(market.house.instrument(instrument)?.markPrice) / usd(1)
     let side: Side = Bool.random(using: &random) ? .buy : .sell
     let lots = 100 * Int64.random(in: 1...4, using: &random)
-    market.order(Market.bob, side.opposite, instrument, lots, at: price)
-    try follow()
-    market.order(Market.alice, side, instrument, lots, at: price, .ioc)
-    try follow()
+    for (trader, side) in [(Market.bob, side.opposite), (Market.alice, side)] {
+      let order = PlaceOrder(instrument: instrument, side: side, quantity: lots, price: usd(price))
+      let transaction = market.transaction(trader, [.place(order)])
+      market.submit(transaction)
+      try follow([try #require(market.result.outcomes.first).hash: transaction.wireBytes])
+    }
   }
 
   private func pay() throws {
@@ -76,7 +78,7 @@ private final class Desk {
   }
 
   /// Reads the latest block, and sometimes restarts the history afterwards.
-  private func follow() throws {
+  private func follow(_ transactions: [Digest: [UInt8]] = [:]) throws {
     let result = market.result
     tracker.follow(result.changes)
     for event in result.events {
@@ -89,7 +91,8 @@ private final class Desk {
       }
     }
     let block = HistoryBlock(
-      height: market.height, time: market.time, marketTime: market.house.marketTime(at: market.time), transactions: [:],
+      height: market.height, time: market.time, marketTime: market.house.marketTime(at: market.time),
+      transactions: transactions,
       outcomes: result.outcomes, events: result.events)
     kinds.formUnion(try history.apply(block)[Self.alice]?.fills.map(\.kind) ?? [])
     guard random.below(4) == 0 else { return }
@@ -118,7 +121,8 @@ private final class Desk {
   {
     let desk = try Desk(seed: seed)
     let last = try #require(desk.stops.last)
-    try #require(desk.kinds == [.trade, .settlement] && last.view.positions.isEmpty && last.transfers > 0)
+    try #require(desk.kinds == [.trade, .settlement])
+    try #require(last.view.positions.isEmpty && last.transfers > 0)
     #expect(try desk.history.reader.journalStart() == 0)
     for first in desk.stops.indices {
       let stops = desk.stops[first...]
