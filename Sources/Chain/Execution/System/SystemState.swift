@@ -291,7 +291,7 @@ public struct SystemState: Sendable {
     if !earlier.isEmpty { earlier.removeFirst() }
   }
 
-  /// The schedule after the last block that cannot be rolled back any more.
+  /// The schedule after the last block that cannot be rolled back any more. `earlier.first` would copy both schedules.
   public var finalKeys: KeySchedule { earlier.isEmpty ? keys : earlier[0].keys }
   public var finalCommitteeKeys: CommitteeKeySchedules { earlier.isEmpty ? committeeKeys : earlier[0].committeeKeys }
 

@@ -663,7 +663,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     finalityWaiters.release(through: block.header.height)
   }
 
-  /// The compiler lends the house out of a parameter, but copies it out of a property. So this call must stay one.
+  /// The compiler copies the house if it reads it from `self.replica`, but not from a parameter. So this is never inlined.
   @inline(never) private func follow(_ replica: inout Replica, at height: Height) {
     follow(replica.clearing, at: height)
   }

@@ -78,7 +78,7 @@ public struct RotationWatch: Sendable {
     return try await host.readSpeculative { look(at: $0, for: plan) }.step(after: progress)
   }
 
-  /// Whether a decided change replaces this node's key, or one has done so.
+  /// Whether a decided change replaces this node's key, or one has done so. It only reads, but `inout` saves a copy of the replica.
   private func isAsked(in replica: inout Replica) -> Bool {
     let changes = replica.clearing.changes
     if changes.contains(where: { $0.record.approvedAt != nil && $0.record.change.rotation?.former == key }) {
