@@ -50,7 +50,7 @@ class OutlookTests(unittest.TestCase):
         for connection, account in zip(connections, accounts, strict=True):
             head = f"GET /v1/accounts/{account}/risk HTTP/1.1\r\nHost: node\r\nX-Forwarded-For: {client}\r\n\r\n"
             connection.sendall(head.encode())
-        # So that the node has begun. The fastest machines take 0.3 s for one outlook.
+        # Long enough for the node to begin, and much shorter than one outlook.
         time.sleep(0.05)
         answered, _, _ = select.select(connections, [], [], 0)
         for connection in connections:

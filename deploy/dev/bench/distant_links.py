@@ -28,7 +28,7 @@ def one_apart(near_ms: int, far_ms: int) -> Delays:
 def in_leader_order(delays: Delays, leaders: list[int]) -> Delays:
     """Gives the places to the validators in the order in which they lead. The last validator keeps its place.
 
-    Each network draws its own order, and across continents that alone moves a median by 7 %.
+    Each network draws its own order, and a view lasts longer if successive leaders are far apart.
     """
     nodes = range(len(leaders))
     last = leaders.index(nodes[-1])
