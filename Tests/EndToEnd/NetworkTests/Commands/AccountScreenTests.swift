@@ -63,7 +63,8 @@ extension NetworkTests {
       let words = screen.split(whereSeparator: \.isWhitespace).joined(separator: " ")
       for part in [
         "by expiry 22APR26, at unchanged prices, equity is 23,125 below the maintenance margin",
-        "expiring hedges fade from 2026-04-22T07:30:00Z, in 45 min", "after 22APR26 96,250.00 75,125.00 25,042.00",
+        "expiring hedges fade from 2026-04-22T07:30:00Z, in 45 min", "after 22APR26 96,250.00 75,125.00",
+        columns < 60 ? "after 22APR26 25,042.00" : "75,125.00 25,042.00",
         "after 22APR26 (in 1 h 15 min): equity 52,000.00 BTC delta -5 ",
       ] {
         #expect(words.contains(part), "\(part) is missing from\n\(screen)")

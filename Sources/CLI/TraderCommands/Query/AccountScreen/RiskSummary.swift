@@ -99,8 +99,17 @@ struct RiskSummary {
       rows.append(
         [Cell("after \(next.expiry)")] + after.levels.map { Cell(money($0.amount), Self.isBelow($0) ? .red : nil) })
     }
-    let columns = risk.levels.map { TextTable.Column($0.level.rawValue.uppercased(), .right) }
-    return CompactTable([TextTable.Column("MARGIN")] + columns, rows, style).lines()
+    let whole = table(of: risk.levels.indices, rows)
+    guard whole.heading.count > 1, let last = risk.levels.indices.last else { return whole.lines() }
+    // On a narrow screen, a second table is easier to read than rows that wrap, and takes as many lines.
+    return table(of: 0..<last, rows).lines() + table(of: last..<last + 1, rows).lines()
+  }
+
+  /// Each row has a title, and then a cell for every level.
+  private func table(of levels: Range<Int>, _ rows: [[Cell]]) -> CompactTable {
+    let columns = risk.levels[levels].map { TextTable.Column($0.level.rawValue.uppercased(), .right) }
+    let cells = rows.map { row in [row[0]] + levels.map { row[$0 + 1] } }
+    return CompactTable([TextTable.Column("MARGIN")] + columns, cells, style)
   }
 
   /// When the next expiry is, and the equity and the deltas that it leaves.
@@ -147,7 +156,7 @@ struct RiskSummary {
     }
     let titles = ["INDEX", "DELTA", "DELTA USD", "GAMMA", "VEGA/POINT", "THETA/DAY"]
     let columns = [TextTable.Column("ALL POSITIONS")] + titles.map { TextTable.Column($0, .decimal) }
-    return CompactTable(columns, rows, dispensable: ["DELTA USD", "INDEX"], style).lines()
+    return CompactTable(columns, rows, dispensable: ["DELTA USD", "INDEX", "GAMMA"], style).lines()
   }
 
   private func moves(_ title: String, of underlying: Underlying, _ text: (AccountRiskDocument.Limit) -> String)
