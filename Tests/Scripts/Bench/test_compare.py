@@ -17,6 +17,7 @@ sys.path.insert(0, str(FOLDER))
 
 import cancel_parts  # noqa: E402
 import distant_links  # noqa: E402
+import etcd_puts  # noqa: E402
 import house_store  # noqa: E402
 import idle_growth  # noqa: E402
 import loads  # noqa: E402
@@ -144,11 +145,13 @@ class TableTests(unittest.TestCase):
 
     def test_every_wanted_figure_is_measured_and_by_the_right_executable(self) -> None:
         wanted = table.needed(table.TARGETS) | page.needed(page_tables.TABLES)
-        session = measure.Session({system: Path(system) for _, system in wanted}, Path(), 1, wanted, Path())
+        executables = {system: Path(system) for _, system in wanted} | {"h2load": Path("h2load")}
+        session = measure.Session(executables, Path(), 1, wanted, Path())
         with (
             mock.patch("measure.say"),
             mock.patch("systems.devnet"),
             mock.patch("systems.etcd"),
+            mock.patch("etcd_puts.PutLoad"),
             mock.patch("scrub.switched"),
             mock.patch("systems.script_figures"),
             mock.patch.object(session, "bench") as bench,
@@ -189,8 +192,9 @@ class TableTests(unittest.TestCase):
         measured = {figure for phase in phases for figure in phase.figures}
         measured |= {f"{house.name}.{figure}" for house in loads.HOUSES for figure in house.figures}
         measured |= {figure for run in (*loads.GROWTHS, *loads.RELAYED_GROWTHS) for figure in run.figures}
+        measured |= {form.figure for form in etcd_puts.FORMS}
         measured |= {figure for case in replacement.CASES for figure in case.figures}
-        measured |= {"puts", "requoteCores", "requotes", "idleGrowth", *predictions.FIGURES, *vault_costs.FIGURES}
+        measured |= {"requoteCores", "requotes", "idleGrowth", *predictions.FIGURES, *vault_costs.FIGURES}
         measured |= {figure for part in cancel_parts.PARTS.values() for figure, _ in part.keys}
         # These come with a run that other figures need.
         unused = {"busy.processor", "busy.p50", "light.p50", "relayed.p50", "unrelayed.p50", "unattackedP99"}

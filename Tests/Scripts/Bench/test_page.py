@@ -85,8 +85,26 @@ class PageTests(unittest.TestCase):
         blocks = zip(page.BLOCK.finditer("".join(before)), page.BLOCK.finditer("".join(self.texts())), strict=True)
         self.assertEqual([new[2] for old, new in blocks if old[0] != new[0]], ["even-leaders"])
 
+    def test_the_comparison_with_etcd_rewrites_its_own_lines_and_no_others(self) -> None:
+        before = "".join(self.texts()).splitlines()
+        samples = {("single", "new"): [600.0], ("separatePuts", "etcd"): [800.0], ("sharedPuts", "etcd"): [1200.0]}
+        self.assertEqual(page.write_lines(self.root, samples), 8)
+        lines = zip(before, "".join(self.texts()).splitlines(), strict=True)
+        self.assertEqual(
+            [new.split(" | ")[1] for old, new in lines if old != new],
+            ["600", "800", "1,200", "0.75", "0.50", "600", "0.75", "0.50"],
+        )
+
+    def test_no_line_is_written_if_one_has_lost_its_title(self) -> None:
+        readme = self.root / "README.md"
+        readme.write_text(readme.read_text().replace("from 128 keys", "from some keys"))
+        before = self.texts()
+        with self.assertRaisesRegex(BenchError, "headlines has no line"):
+            page.write_lines(self.root, {("single", "new"): [600.0]})
+        self.assertEqual(self.texts(), before)
+
     def test_it_names_the_tables_that_lack_a_figure(self) -> None:
-        del self.samples["puts", "etcd"]
+        del self.samples["sharedPuts", "etcd"]
         self.assertEqual(page.lacking(self.samples), ["headlines", "throughput"])
 
     def test_the_checkout_has_figures_in_every_place(self) -> None:

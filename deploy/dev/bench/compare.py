@@ -54,6 +54,11 @@ def parse_options() -> argparse.Namespace:
         "the page is written once the results have all its figures",
     )
     parser.add_argument(
+        "--write-lines",
+        action="store_true",
+        help="rewrite only those lines of the benchmark page and the README whose figures these rows measure",
+    )
+    parser.add_argument(
         "--resume", action="store_true", help="keep the samples in the --json file, and measure only what it lacks"
     )
     parser.add_argument(
@@ -104,8 +109,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("none of these rows has one of these baselines")
     if options.rounds < 1 or options.long_rounds < 1:
         parser.error("--rounds and --long-rounds must be at least 1")
-    if options.page and options.accounts != systems.HOUSE_ACCOUNTS:
-        parser.error(f"the page's large house has {systems.HOUSE_ACCOUNTS:,} accounts, so --page takes no --accounts")
+    if (options.page or options.write_lines) and options.accounts != systems.HOUSE_ACCOUNTS:
+        parser.error(f"the page's large house has {systems.HOUSE_ACCOUNTS:,} accounts, so it takes no --accounts")
     if options.disk_seconds is not None and not 1 <= options.disk_seconds <= 120:
         parser.error("--disk-seconds must be from 1 to 120")
     if not 1 <= options.seconds <= 120:
@@ -126,6 +131,7 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
     executables: dict[str, Path] = {}
     if "etcd" in used:
         executables["etcd"] = provide("deploy/dev/etcd.sh")
+        executables["h2load"] = provide("deploy/dev/h2load.sh")
     for system, release in table.RELEASES.items():
         if system in used:
             given = getattr(options, system)
@@ -198,6 +204,9 @@ def compare(options: argparse.Namespace) -> None:
     print(f"Samples and reports: {options.json}")
     if session.failures:
         raise BenchError("; ".join(session.failures))
+    if options.write_lines:
+        count = page.write_lines(ROOT, {key: session.samples[key] for key in table.needed(targets)})
+        print(f"Wrote {count} lines of {' and '.join(page.FILES)}")
     if not options.page:
         return
     if lacking := page.lacking(session.samples):

@@ -1,4 +1,4 @@
-"""Turns runs of the benchmarks and of the scripts into samples. The checkout generates the loads of every system."""
+"""Turns runs of the benchmarks and of the scripts into samples. The checkout generates the loads of every release."""
 
 import contextlib
 import json
@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 
 import cancel_parts
+import etcd_puts
 import idle_growth
 import loads
 import predictions
@@ -31,7 +32,7 @@ COMMIT_SECONDS: float = 2
 # The systems that have every feature.
 CURRENT: tuple[str, ...] = ("new", "previous", "fourth")
 # The commands of `novation-lab bench` that take --seconds.
-TIMED: tuple[str, ...] = ("etcd", "link", "siege", "venue")
+TIMED: tuple[str, ...] = ("link", "siege", "venue")
 
 
 @dataclass
@@ -66,7 +67,7 @@ class Session:
             index,
             [
                 *on(loads.FOUR, "old", "fourth", "previous", "new"),
-                self.measure_etcd,
+                *(partial(self.measure_etcd, form) for form in etcd_puts.FORMS),
                 *on(loads.SPREAD, *CURRENT),
                 *on(loads.SIGNERS, *CURRENT),
                 *on(loads.CROWDED, *CURRENT),
@@ -235,13 +236,15 @@ class Session:
             say("  new, the vault")
             self.record_all(vault_costs.measure(self.executables["new"]))
 
-    def measure_etcd(self) -> None:
-        if not self.due(["puts"], "etcd"):
+    def measure_etcd(self, form: etcd_puts.Form) -> None:
+        if not self.due([form.figure], "etcd"):
             return
-        say("  etcd, 3 members")
+        name = f"etcd, 3 members, {form.title}"
+        say(f"  {name}")
         with systems.etcd(self.executables["etcd"], self.directory) as ports:
-            report = self.bench("etcd", "new", loads.load_faults, *(f"--port={port}" for port in ports), lab="etcd")
-        self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
+            report = etcd_puts.PutLoad(self.executables["h2load"], ports, form, self.seconds).measure(self.directory)
+        self.reports.append({"run": name, "report": report})
+        self.record("puts", "etcd", {form.figure: report["writesPerSecond"]})
 
     def measure_growth(self, growth: Growth, system: str) -> None:
         """The growth of a ledger's live pages for each order, and the cost and latency of the same orders."""

@@ -6,9 +6,11 @@ A table stands between `<!-- measured: NAME -->` and `<!-- end -->`. page_tables
 
 import re
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from page_cells import Cell
 from page_tables import TABLES, Table
 from systems import BenchError
 from table import RELEASES, Key, Samples
@@ -63,6 +65,36 @@ def write(root: Path, samples: Samples, setting: Mapping[str, Any]) -> None:
     if names := lacking(samples):
         raise BenchError(f"these tables lack a figure: {', '.join(names)}")
     write_some(root, {name: render(table, samples) for name, table in TABLES.items()} | {"setting": describe(setting)})
+
+
+def write_lines(root: Path, samples: Samples) -> int:
+    """Rewrites only those lines of the tables that have samples for all their figures. Returns how many there are."""
+    places = {found[2]: found[0] for file in FILES for found in BLOCK.finditer((root / file).read_text())}
+    texts: dict[str, str] = {}
+    count = 0
+    for name, table in TABLES.items():
+        rows = {title: cells for title, cells in table.rows.items() if is_measured(cells, samples)}
+        if rows:
+            lines = render(replace(table, rows=rows), samples).splitlines()[2:]
+            texts[name] = with_lines(name, places.get(name, ""), lines)
+            count += len(lines)
+    write_some(root, texts)
+    return count
+
+
+def is_measured(cells: Iterable[Cell], samples: Samples) -> bool:
+    return all(samples.get(key) for cell in cells for key in cell.keys)
+
+
+def with_lines(name: str, place: str, lines: Iterable[str]) -> str:
+    """The table that stands in a place, with these lines instead of those that have the same titles."""
+    by_title = {line.split(" | ")[0]: line for line in place.splitlines() if line.startswith("| ")}
+    for line in lines:
+        title = line.split(" | ")[0]
+        if title not in by_title:
+            raise BenchError(f"the table {name} has no line that begins with: {title}")
+        by_title[title] = line
+    return "\n".join(by_title.values())
 
 
 def write_some(root: Path, texts: Mapping[str, str]) -> None:

@@ -90,12 +90,16 @@ CANCEL_TABLES: dict[str, Table] = {
     ),
 }
 
+AGAINST_SEPARATE_PUTS: Cell = Ratio("single", "separatePuts", "etcd")
+AGAINST_SHARED_PUTS: Cell = Ratio("single", "sharedPuts", "etcd")
+
 TABLES: dict[str, Table] = {
     "headlines": single_column(
         "Measure",
         {
             "Single orders a second, from 128 keys": "single",
-            "The same, as a multiple of etcd's writes": Ratio("single", "puts", "etcd"),
+            "As a multiple of etcd's writes, with a gRPC connection for each client": AGAINST_SEPARATE_PUTS,
+            "As a multiple of etcd's writes, with shared gRPC connections": AGAINST_SHARED_PUTS,
             "Single orders a second, from 10,000 keys": "signersSingle",
             "Orders a second, 64 in a transaction": "batch",
             "Median finality at 100 orders a second, ms": "p50At100",
@@ -109,8 +113,10 @@ TABLES: dict[str, Table] = {
         "Four validators",
         {
             "Single orders a second, from 128 keys": "single",
-            "Writes a second of three etcd members": Figure("puts", "etcd"),
-            "Single orders as a multiple of etcd's writes": Ratio("single", "puts", "etcd"),
+            "etcd's writes a second, with a connection for each client": Figure("separatePuts", "etcd"),
+            "The same with one shared connection for each member": Figure("sharedPuts", "etcd"),
+            "Single orders as a multiple of the former": AGAINST_SEPARATE_PUTS,
+            "Single orders as a multiple of the latter": AGAINST_SHARED_PUTS,
             "Single orders a second, from 10,000 keys": "signersSingle",
             "Orders a second, 64 in a transaction": "batch",
             "Local reads a second, for each core": "reads",
