@@ -1,7 +1,7 @@
 """The actions on orders and quotes. Prices and amounts are in dollars, and quantities in contracts."""
 
 import struct
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field, replace
 from datetime import datetime
@@ -33,16 +33,19 @@ from ._wire import (
 Side = Literal["buy", "sell"]
 TimeInForce = Literal["gtc", "ioc", "fok", "gtt", "auctionOnly", "gth"]
 SelfTrade = Literal["cancelMaker", "cancelTaker", "cancelBoth", "decrement"]
+_SIDES, _TIMES_IN_FORCE, _SELF_TRADES = map(get_args, (Side, TimeInForce, SelfTrade))
 
 # It stands before another selector, and limits that to resting orders.
 _RESTING_SELECTOR: int = 9
 
 
-class Action(ABC):
+# It is not an `ABC`, because that makes `isinstance` several times slower, and each order passes dozens of those tests.
+class Action:
     """One step of a transaction. Its fields are checked when it is signed."""
 
     @abstractmethod
-    def _encode(self, names: Names) -> bytes: ...
+    def _encode(self, names: Names) -> bytes:
+        raise InvalidInput("give a kind of action, such as Place or MassQuote")
 
 
 def encode_actions(actions: Sequence[Action], names: Names) -> list[bytes]:
@@ -212,13 +215,13 @@ class Place(Action):
         flags = (self.post_only, self.reduce_only, self.display is not None, self.slide, self.label is not None)
         return (
             _instrument(self.instrument, names)
-            + choice(self.side, get_args(Side), "side")
+            + choice(self.side, _SIDES, "side")
             + lots(self.quantity, "quantity")
             + money(self.price, "price")
-            + choice(self.time_in_force, get_args(TimeInForce), "time_in_force")
+            + choice(self.time_in_force, _TIMES_IN_FORCE, "time_in_force")
             + self._end()
             + bytes([sum(1 << bit for bit, is_set in enumerate(flags) if is_set)])
-            + choice(self.self_trade, get_args(SelfTrade), "self_trade")
+            + choice(self.self_trade, _SELF_TRADES, "self_trade")
             + optional_id(self.client_id)
             + (b"" if self.label is None else _label(self.label))
             + (b"" if self.display is None else positive(self.display, CONTRACTS, "display"))
@@ -265,7 +268,7 @@ class Cancel(Action):
             "underlying": (3, lambda symbol: bytes([names.underlying(symbol)])),
             "all": (4, lambda _: b""),
             "expiry": (5, lambda name: _expiry(name, names)),
-            "side": (6, lambda side: choice(side, get_args(Side), "side")),
+            "side": (6, lambda side: choice(side, _SIDES, "side")),
             "quotes": (7, lambda _: b""),
             "label": (8, _label),
             "triggers": (30, lambda _: b""),

@@ -60,6 +60,9 @@ class PriceGuard:
 
         Orders that only reduce a position pass without marks, because nobody must be kept in a position.
         """
+        # A sealed request makes the same reads whatever it holds (SEAL-2), so it takes no shortcut.
+        if not sealed and self._rule.passes_at_once(actions, self._start - _MEMORY_SECONDS):
+            return
         read = self._glance if self._rule.only_reduces(actions) else self._read
         # A bracket's levels lie close to the price, so an old mark cannot pass them.
         needs_fresh_marks = not sealed and any(isinstance(action, OneTriggersOther) for action in actions)

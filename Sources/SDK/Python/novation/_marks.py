@@ -207,7 +207,7 @@ class MarketMemory:
     def read_at(self, name: str) -> float:
         """When its mark was read. That of a combo is as old as the oldest of its legs."""
         listing, read_at = self._row(name)
-        return min([read_at, *(self._row(leg)[1] for leg in (listing.legs if listing else ()))])
+        return min(read_at, *(self._row(leg)[1] for leg in listing.legs)) if listing and listing.legs else read_at
 
     def is_recent(self, whole: str, oldest: float) -> bool:
         return self._read_at.get(whole, -math.inf) >= oldest

@@ -69,13 +69,23 @@ class PriceRule:
             return False
         if volatility_orders_in(actions) and not self._memory.is_recent("oracle", oldest):
             return False
-        return all(self._memory.read_at(name) >= oldest for limit in self.limits(actions) for name in limit.legs)
+        return self._are_read(self.limits(actions), oldest)
 
     def doubts(self, actions: Sequence[Action]) -> bool:
         """Whether the remembered marks are not enough to pass the actions."""
         if self._amends_unknown_order(actions) or any(map(_swapped_sides, actions)):
             return True
-        return any(self._prices(limit) is None or self.objection_to(limit) for limit in self.limits(actions))
+        return any(map(self._is_doubtful, self.limits(actions)))
+
+    def passes_at_once(self, actions: Sequence[Action], oldest: float) -> bool:
+        """Whether they are only orders at prices in dollars, which the marks that were read since then let pass.
+
+        Most transactions are. This needs none of what amendments, triggers and volatilities make the other checks do.
+        """
+        if not all(isinstance(action, Place) for action in actions) or volatility_orders_in(actions):
+            return False
+        limits = [limit for action in actions for limit in limits_in(action)]
+        return self._are_read(limits, oldest) and not any(map(self._is_doubtful, limits))
 
     def objection(self, actions: Sequence[Action]) -> Objection | None:
         to_limits = (self.objection_to(limit) for limit in self.limits(actions))
@@ -115,6 +125,12 @@ class PriceRule:
             objection = objection._replace(advice="check the price, close with a reduce-only market order")
         return coin_price or objection
 
+    def _are_read(self, limits: Sequence[Limit], oldest: float) -> bool:
+        return all(self._memory.read_at(name) >= oldest for limit in limits for name in limit.legs)
+
+    def _is_doubtful(self, limit: Limit) -> bool:
+        return self._prices(limit) is None or self.objection_to(limit) is not None
+
     def _limit_of_amendment(self, amendment: Amend, placed: Place | Trigger | None) -> Limit | None:
         if amendment.price is None or isinstance(placed, Trigger):
             return None
@@ -149,9 +165,11 @@ class PriceRule:
         """These can lie within the tolerance, or on the side of the mark that is never far."""
         listing = self._memory.listing(subject) if is_combo(subject) else None
         legs = listing.legs if listing else limit.legs
+        if len(legs) < 2:
+            return None
         prices = self._prices(limit)
         # Honest prices cross the ends of the range a little: a box has one value, and a mark near zero changes sign.
-        if len(legs) < 2 or (prices and prices.is_close(limit.price)):
+        if prices and prices.is_close(limit.price):
             return None
         trade = f"{limit.side}ing {subject} at {decimal_text(limit.price)}"
         payoff = PayoffRange.of_legs({self._names.id(name): ratio for name, ratio in legs.items()})
@@ -169,11 +187,15 @@ class PriceRule:
         return any(self._memory.order(self._account, amendment) is None for amendment in earlier)
 
     def _prices(self, limit: Limit) -> MarkedPrices | None:
+        if (name := limit.instrument) and limit.legs[name] == 1:
+            return self._memory.prices(name)
         return MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
 
 
 def _amendments_in(actions: Sequence[Action]) -> Iterator[tuple[Amend, Place | Trigger | None]]:
     """Each with its order, if this transaction has placed that before. No node knows such an order yet."""
+    if not priced_amendments_in(actions):
+        return
     placed: dict[int | None, Place | Trigger] = {}
     for action in actions:
         for amendment in priced_amendments_in([action]):

@@ -79,7 +79,8 @@ class Trigger(Action):
         return cls(order, level, source=source, keeps_trying=slippage is None)
 
     @abstractmethod
-    def _fires_on_falling_mark(self) -> bool: ...
+    def _fires_on_falling_mark(self) -> bool:
+        raise InvalidInput("give a kind of trigger: Stop or TakeProfit")
 
     def _fires_on_fall(self) -> bool:
         """Of the price that it watches."""
