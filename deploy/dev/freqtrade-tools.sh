@@ -9,7 +9,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 environment=.build/freqtrade-python
 # Their own dependencies are not pinned, because the test shows what a user gets from PyPI.
-packages=(freqtrade==2026.9 ccxt==4.6.0 PyNaCl==1.6.2)
+packages=(freqtrade==2026.9 ccxt==4.6.0 PyNaCl==1.6.2 httptools==0.9.0)
 
 [ "$(cat $environment/pins 2>/dev/null)" != "${packages[*]}" ] || exit 0
 

@@ -9,7 +9,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 environment=.build/vault-python
 packages=(vyper==0.4.3 'eth-tester[py-evm]==0.14.0b1' web3==8.0.0 PyNaCl==1.6.2 httpx==0.29.0
-  pyrevm==0.3.7 ethereum-execution==2.20.0)
+  httptools==0.9.0 pyrevm==0.3.7 ethereum-execution==2.20.0)
 # All that those need. Nothing else is installed, so no new release can change a test's result.
 dependencies=(
   aiohappyeyeballs==2.7.1 aiohttp==3.14.5 aiosignal==1.4.0 annotated-types==0.9.0 anyio==4.17.0 asn1crypto==1.5.1

@@ -25,6 +25,7 @@ from novation import (
     Transfer,
     Unknown,
 )
+from novation._calls import run_blocking
 
 LOST = Fault(forwards=True, status=0)
 
@@ -71,8 +72,7 @@ class OutcomeTests(unittest.TestCase):
         client = self.net.client(str(path))
         bob = self.net.trader("bob", client)
         path.unlink()
-        node: Any = client._pool.nodes[0]
-        node._http._transport.close()
+        run_blocking(client._pool.nodes[0].disconnect())
         client._pool.timeout = 0.2
         with self.assertRaises(NotSent) as caught:
             bob.submit(self.payment)
@@ -141,11 +141,12 @@ class OutcomeTests(unittest.TestCase):
         with self.assertRaisesRegex(ReadError, "encoding"):
             Client(self.proxy.url, timeout=PATIENCE)
 
-    def test_the_password_of_a_url_is_sent_but_not_logged(self) -> None:
-        with self.assertLogs("httpx") as logs:
-            self.net.client(self.proxy.url.replace("//", "//desk:s%40cret@"))
+    def test_the_password_of_a_url_is_sent_but_not_shown(self) -> None:
+        client = self.net.client(self.proxy.url.replace("//", "//desk:s%40cret@"))
         self.assertEqual(self.proxy.authorization, "Basic " + base64.b64encode(b"desk:s@cret").decode())
-        self.assertNotIn("cret", str(logs.output))
+        with self.assertRaisesRegex(ReadError, self.proxy.url) as caught:
+            client.get("/v1/nothing")
+        self.assertNotIn("cret", str(caught.exception))
 
     def test_a_closed_client_sends_nothing(self) -> None:
         self.client.close()

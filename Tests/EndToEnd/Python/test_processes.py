@@ -14,6 +14,7 @@ from unittest.mock import patch
 from local_network import PATIENCE, execute, shared
 from nginx_server import NGINX, serving
 from novation import AsyncClient, Cancel, Client, Transfer
+from novation._node import Node
 
 NAMES = [f"BTC-22APR26-{strike}-{kind}" for strike in (95_000, 100_000, 105_000) for kind in "CP"]
 FORK = multiprocessing.get_context("fork")
@@ -79,8 +80,7 @@ class ProcessTests(unittest.TestCase):
             self.assertEqual(len(sign(3000)), 3000)
             self.assertEqual(len({*in_children(sign, 2), sign()}), 3)
 
-    def test_a_child_needs_no_lock_that_the_parent_held(self) -> None:
-        node: Any = self.client._pool.nodes[0]
+    def test_a_child_may_drop_the_stream_that_it_has_inherited(self) -> None:
         streams = [self.client.stream("blocks")]
         self.addCleanup(lambda: streams[0].close())
 
@@ -90,8 +90,7 @@ class ProcessTests(unittest.TestCase):
             with self.client:
                 return self.client.instrument(NAMES[0]).name
 
-        with node._http._transport._pool._optional_thread_lock:
-            self.assertEqual(in_children(work), NAMES[:1])
+        self.assertEqual(in_children(work), NAMES[:1])
 
     def test_parent_and_child_each_get_the_whole_stream(self) -> None:
         blocks = self.client.stream("blocks")
@@ -102,7 +101,7 @@ class ProcessTests(unittest.TestCase):
                 return [next(blocks).document["height"] - first for _ in range(3)]
 
         self.assertEqual(in_children(read, 2), [[1, 2, 3]] * 2)
-        with self.assertNoLogs("httpx"):
+        with patch.object(Node, "open", side_effect=AssertionError("the parent had to connect again")):
             self.assertEqual(read(), [1, 2, 3])
 
     def test_a_child_runs_its_own_loop_with_the_parent_s_async_client(self) -> None:

@@ -7,7 +7,7 @@ source "$PWD/Tests/EndToEnd/System/container.sh"
 for tool in ansible-playbook ansible-lint ssh ip; do
   command -v "$tool" >/dev/null || skip "no $tool: apt-get install ansible-core ansible-lint openssh-client iproute2"
 done
-python3 -c 'import httpx, nacl' 2>/dev/null || skip "Python lacks httpx or PyNaCl: run deploy/dev/test-tools.sh"
+python3 -c 'import httptools, httpx, nacl' 2>/dev/null || skip "Python lacks httptools, httpx or PyNaCl: run deploy/dev/test-tools.sh"
 [ -e .build/dist/SHA256SUMS ] || refuse "no .build/dist: run make dist first"
 prepare bookworm openssh-server python3 sudo
 source "$PWD/Tests/EndToEnd/System/ansible-controller.sh"

@@ -3,5 +3,5 @@
 caller=$PWD
 source "$(dirname "${BASH_SOURCE[0]}")/../common.sh"
 
-python3 -c 'import httpx, nacl' 2>/dev/null || deploy/dev/test-tools.sh >&2
+python3 -c 'import httptools, httpx, nacl' 2>/dev/null || deploy/dev/test-tools.sh >&2
 PYTHONPATH=$PWD/Sources/SDK/Python exec env --chdir="$caller" python3 -B "$PWD/deploy/dev/bench/mass_default.py" "$@"

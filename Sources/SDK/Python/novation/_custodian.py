@@ -7,7 +7,7 @@ from typing import Protocol, TypeVar
 
 from ._documents import parse
 from ._errors import ProofError, malformed_as
-from ._node import Request
+from ._request import Request
 from ._trees import require
 from ._verifier import Verifier, record_request
 from ._wire import Reader, hex32, tagged

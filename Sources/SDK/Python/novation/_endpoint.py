@@ -2,11 +2,18 @@
 
 import os
 import ssl
-from typing import Any
+from functools import cache
 
+import httpcore
+import httpx
+
+from ._channel import Channel
 from ._errors import InvalidInput
 from ._key import FilePath
 from ._proxy import proxy_for, server_url
+from ._tunnels import credentials, open_http_tunnel, open_socks_tunnel
+
+_DEFAULT_PORTS: dict[str, int] = {"http": 80, "https": 443, "socks5": 1080, "socks5h": 1080}
 
 
 class Trust:
@@ -31,24 +38,44 @@ class Endpoint:
     """`address` is a URL, or the path of a Unix socket."""
 
     def __init__(self, address: str, trust: Trust) -> None:
-        self.name: str = address
-        self.client_options: dict[str, Any] = {"base_url": "http://localhost", "trust_env": False}
-        self._route: dict[str, str | None] = {"uds": address}
-        self._trust: Trust = trust
-        if "://" not in address:
-            return
-        url = server_url(address)
+        self.is_socket: bool = "://" not in address
+        url = httpx.URL("http://localhost") if self.is_socket else server_url(address)
         if url is None or url.scheme not in ("http", "https") or url.query:
             raise InvalidInput("a node's URL must have the form https://host[:port][/path], or http://")
-        # Neither messages nor the log of httpx may show a proxy's password.
-        self.name = str(url.copy_with(userinfo=b""))
-        self.client_options.update(base_url=self.name, auth=(url.username, url.password) if url.userinfo else None)
-        self._route = {"proxy": proxy_for(url)}
+        # No message may show a password.
+        self.url: httpx.URL = url.copy_with(userinfo=b"")
+        self.name: str = address if self.is_socket else str(self.url)
+        # What comes before the path of each request, and the headers that each has.
+        self.prefix: str = url.raw_path.decode().rstrip("/?")
+        self.headers: dict[str, str] = {"Host": url.netloc.decode(), **credentials("Authorization", url)}
+        self._trust: Trust = trust
+        self._proxy: httpx.URL | None = httpx.URL(proxy) if (proxy := proxy_for(url)) else None
+        if self._proxy and url.scheme == "http" and not self._proxy.scheme.startswith("socks"):
+            # Without TLS there is no tunnel: the proxy reads each request, which therefore names the whole URL.
+            self.prefix = f"http://{url.netloc.decode()}{self.prefix}"
+            self.headers.update(credentials("Proxy-Authorization", self._proxy))
 
-    @property
-    def is_socket(self) -> bool:
-        return "uds" in self._route
+    async def connect(self, channel: Channel, deadline: float) -> None:
+        """Makes a new channel ready for requests. The node gets no byte of one, whatever happens here."""
+        if self.is_socket:
+            return await channel.connect(self.name, deadline)
+        proxy, (host, port) = self._proxy, _host_and_port(self.url)
+        await channel.connect(_host_and_port(proxy or self.url), deadline)
+        if proxy and proxy.scheme == "https":
+            await channel.start_tls(_proxy_context(), proxy.raw_host.decode(), deadline)
+        if proxy and proxy.scheme.startswith("socks"):
+            await open_socks_tunnel(channel, proxy, host, port, deadline)
+        elif proxy and self.url.scheme == "https":
+            await open_http_tunnel(channel, proxy, host, port, deadline)
+        if self.url.scheme == "https":
+            await channel.start_tls(self._trust.context, host, deadline)
 
-    @property
-    def transport_options(self) -> dict[str, Any]:
-        return {"verify": self._trust.context, **self._route}
+
+def _host_and_port(url: httpx.URL) -> tuple[str, int]:
+    return url.raw_host.decode(), _DEFAULT_PORTS[url.scheme] if url.port is None else url.port
+
+
+@cache
+def _proxy_context() -> ssl.SSLContext:
+    """`ca_file` is for nodes, so a proxy is certified by the usual authorities."""
+    return httpcore.default_ssl_context()

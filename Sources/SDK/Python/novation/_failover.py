@@ -9,8 +9,9 @@ from typing import Self, TypeVar
 from ._documents import parse
 from ._errors import InvalidInput, ProofError, ReadError, malformed_as
 from ._known_nodes import KnownNodes
-from ._node import Failure, Node, Request
+from ._node import Failure, Node
 from ._release import check_release
+from ._request import Request
 from ._wire import hex32
 
 T = TypeVar("T")

@@ -2,57 +2,17 @@
 
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Iterator, Mapping
-from contextlib import AbstractAsyncContextManager, contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass, field
-from ssl import SSLCertVerificationError, SSLError
-from typing import Protocol
-from urllib.parse import quote, urlencode
+from ssl import SSLCertVerificationError
 
-import httpx
-
+from ._connections import Connections, Reply
 from ._documents import Document, parse
 from ._endpoint import Endpoint
 from ._errors import ReadError, malformed_as
+from ._request import Request
 
 REPLY_BYTES_MAX: int = 64 << 20
-
-# These come before the first byte of a request.
-_NOT_CONNECTED: tuple[type[Exception], ...] = (
-    httpx.ConnectError,
-    httpx.ConnectTimeout,
-    httpx.PoolTimeout,
-    httpx.ProxyError,
-)
-
-
-@dataclass(frozen=True)
-class Request:
-    """A GET, or a POST of `body`."""
-
-    path: str
-    query: Mapping[str, str] = field(default_factory=dict)
-    body: bytes | None = None
-    headers: Mapping[str, str] = field(default_factory=dict)
-
-    def build(self, http: httpx.Client | httpx.AsyncClient, seconds: float) -> httpx.Request:
-        # httpx would write a space as +, which a node reads as a space only in a time.
-        target = f"{self.path}?{urlencode(self.query, quote_via=quote)}" if self.query else self.path
-        method, headers = "GET", {"Accept-Encoding": "gzip"}
-        if self.body is not None:
-            method, headers["Content-Type"] = "POST", "application/octet-stream"
-        headers.update(self.headers)
-        return http.build_request(method, target, content=self.body, headers=headers, timeout=seconds)
-
-
-class Reply(Protocol):
-    """A reply whose status and headers have arrived."""
-
-    head: httpx.Response
-
-    async def read(self) -> bytes: ...
-
-    async def close(self) -> None: ...
 
 
 @dataclass(eq=False)
@@ -89,13 +49,9 @@ class Node(ABC):
     @abstractmethod
     async def sleep(seconds: float) -> None: ...
 
-    @staticmethod
     @abstractmethod
-    def _within(seconds: float) -> AbstractAsyncContextManager[object]:
-        """Ends all waits for the node after that time, however steadily it sends something."""
-
-    @abstractmethod
-    async def _send(self, request: Request, seconds: float) -> Reply: ...
+    def _connections(self) -> Connections:
+        """Those that the caller's process and event loop may use."""
 
     @abstractmethod
     async def disconnect(self) -> None:
@@ -112,51 +68,49 @@ class Node(ABC):
         """A reply with status 200, or 422 for a rejection. Raises `Failure`, also if its head takes over `seconds`."""
         if self._is_closed:
             raise Failure("the client is closed", "unreachable", is_temporary=False, is_unsent=True)
-        with self._as_failure():
-            async with self._within(seconds):
-                reply = await self._send(request, seconds)
-        # With other or nested encodings, one chunk could expand without limit.
-        if reply.head.headers.get("Content-Encoding", "gzip").lower() not in ("gzip", "identity"):
-            await reply.close()
+        connections, deadline = self._connections(), time.monotonic() + seconds
+        try:
+            data = connections.encode(request)
+            connection = connections.take_idle() or await connections.connect(deadline)
+        except OSError as error:
+            raise self._failure(error, is_unsent=True) from error
+        # From here on the node may have the request, whatever goes wrong.
+        try:
+            reply = await connections.exchange(connection, request, data, deadline)
+        except OSError as error:
+            raise self._failure(error) from error
+        if not reply.is_decodable:
+            reply.close()
             raise Failure(f"{self.name}: the reply's encoding is not gzip", "badResponse", is_temporary=False)
-        status = reply.head.status_code
-        if status != 200 and (status != 422 or request.body is None):
-            raise self._refusal(reply.head, await self._body(reply, seconds))
+        if reply.status != 200 and (reply.status != 422 or request.body is None):
+            raise self._refusal(reply, await self._body(reply, seconds))
         return reply
 
-    async def read(self, reply: Reply) -> bytes:
+    async def read(self, reply: Reply, deadline: float) -> bytes:
         """The next part of the body, or nothing at its end."""
-        with self._as_failure():
-            return await reply.read()
+        try:
+            return await reply.read(deadline)
+        except OSError as error:
+            raise self._failure(error) from error
 
     async def _body(self, reply: Reply, seconds: float) -> bytes:
         body, deadline = bytearray(), time.monotonic() + seconds
         try:
-            with self._as_failure():
-                # Bytes that decode to nothing would never reach the check below.
-                async with self._within(2 * seconds):
-                    while chunk := await reply.read():
-                        body += chunk
-                        if len(body) > self._reply_bytes_max or time.monotonic() > deadline:
-                            message = f"{self.name}: the reply is too long or too slow"
-                            raise Failure(message, "badResponse", is_temporary=True)
+            while chunk := await self.read(reply, deadline):
+                body += chunk
+                if len(body) > self._reply_bytes_max:
+                    raise Failure(f"{self.name}: the reply is too long", "badResponse", is_temporary=True)
         finally:
-            await reply.close()
+            reply.close()
         return bytes(body)
 
-    @contextmanager
-    def _as_failure(self) -> Iterator[None]:
-        try:
-            yield
-        # Under asyncio, httpx lets the errors of an established TLS session through.
-        except (httpx.RequestError, SSLError) as error:
-            message = f"{self.name}: {str(error) or type(error).__name__}"
-            is_temporary = not _is_untrusted(error)
-            is_unsent, is_silent = isinstance(error, _NOT_CONNECTED), isinstance(error, httpx.TimeoutException)
-            raise Failure(message, "unreachable", is_temporary, is_unsent, is_silent) from error
+    def _failure(self, error: OSError, *, is_unsent: bool = False) -> Failure:
+        is_silent = isinstance(error, TimeoutError)
+        reason = "timed out" if is_silent else str(error) or type(error).__name__
+        return Failure(f"{self.name}: {reason}", "unreachable", not _is_untrusted(error), is_unsent, is_silent)
 
-    def _refusal(self, response: httpx.Response, body: bytes) -> Failure:
-        status, pause = response.status_code, response.headers.get("Retry-After", "")
+    def _refusal(self, reply: Reply, body: bytes) -> Failure:
+        status, pause = reply.status, reply.header("Retry-After") or ""
         failure = Failure(
             f"{self.name}: the server answered with status {status}",
             f"http{status}",

@@ -9,7 +9,8 @@ from ._documents import parse
 from ._errors import ProofError, ReadError, advise, malformed_as
 from ._failover import Attempts, Pool
 from ._known_nodes import KnownNodes
-from ._node import Failure, Node, Request
+from ._node import Failure, Node
+from ._request import Request
 from ._trusted_key import OtherKey, RetiredKey
 from ._verifier import Verifier
 from ._wire import hex32

@@ -14,10 +14,10 @@ from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, ReadError
 from ._filters import Filters, OrderFilters, Paging, ReadOptions, When
 from ._instrument import Instrument, contracts_in
-from ._node import Request
 from ._parameters import Parameter
 from ._proven_receipts import looked_up
 from ._records import hash_locks
+from ._request import Request
 from ._session import Session
 from ._what_if import Move, SupposedTrades, what_if_request
 from ._wire import Amount, counted, hex32, sized

@@ -4,7 +4,8 @@ import re
 
 from ._documents import parse
 from ._errors import ReadError, malformed_as
-from ._node import Failure, Node, Request
+from ._node import Failure, Node
+from ._request import Request
 
 # The release before this one. The answers of an older node lack fields that the models require.
 _OLDEST: str = "0.6.0"

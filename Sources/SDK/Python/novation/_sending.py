@@ -4,10 +4,11 @@ from ._documents import Receipt, parse
 from ._errors import NotSent, ProofError, ReadError, malformed_as
 from ._explanations import log_stop_warnings
 from ._failover import Attempts, Pool
-from ._node import Failure, Node, Request
+from ._node import Failure, Node
 from ._outcomes import Rejected, Unknown
 from ._pin import Pin
 from ._proven_receipts import answered, may_be_of_copy
+from ._request import Request
 from ._transaction import Transaction
 from ._trees import require
 from ._trusted_key import RetiredKey

@@ -18,9 +18,10 @@ from ._key import FilePath
 from ._known_nodes import KnownNodes
 from ._marks import MarketMemory
 from ._names import Names
-from ._node import Failure, Node, Request
+from ._node import Failure, Node
 from ._parameters import Parameter, query_of
 from ._pin import PROOF_OVERRIDE, Pin
+from ._request import Request
 from ._sending import Sender
 from ._signed_ids import SignedClientIDs
 from ._transaction import Transaction

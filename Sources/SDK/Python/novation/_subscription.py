@@ -10,9 +10,10 @@ from ._documents import Event, parse
 from ._errors import InvalidInput, ReadError, advise, malformed_as, printable
 from ._failover import Attempts, Pool
 from ._frames import Frame, Frames
-from ._node import Failure, Node, Request
+from ._node import Failure, Node
 from ._parameters import Parameter, query_of
 from ._process import ProcessLocal
+from ._request import Request
 
 # A node that follows the chain sends an event or a position every second. After this long without either, it is
 # taken to be stalled or cut off. Changing nodes loses nothing, so a false alarm is harmless.
@@ -64,7 +65,7 @@ class Subscription:
 
     async def close(self) -> None:
         self.is_closed = True
-        await self._disconnect()
+        self._disconnect()
 
     async def fill(self) -> None:
         """Waits until an event is pending, or the subscription is closed."""
@@ -88,11 +89,11 @@ class Subscription:
                     attempts.failed(frames.node, failure)
             finally:
                 if not is_alive:
-                    await self._disconnect()
+                    self._disconnect()
 
-    async def _disconnect(self) -> None:
+    def _disconnect(self) -> None:
         if frames := self._connection.pop():
-            await frames.close()
+            frames.close()
 
     async def _reconnect(self, node: Node, seconds: float) -> None:
         try:
@@ -108,14 +109,14 @@ class Subscription:
             await self._pool.check_chain(node, seconds, again=True)
         headers = {"Last-Event-ID": self._cursor} if self._cursor else {}
         reply = await node.open(Request(_PATH, self._query, headers=headers), _SILENCE_SECONDS)
-        frames = Frames(node, reply)
+        frames = Frames(node, reply, _SILENCE_SECONDS)
         try:
             self._take(*await self._opening(frames))
         except BaseException:
-            await frames.close()
+            frames.close()
             raise
         self._connection.set(frames)
-        self._warning = reply.head.headers.get("Account-Warning")
+        self._warning = reply.header("Account-Warning")
 
     async def _opening(self, frames: Frames) -> list[Frame]:
         """Reads up to the first position, so that the snapshots are whole and a later break leaves no gap."""

@@ -11,7 +11,7 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct RetiredKeyTests {
-    private static let hasPackages: Bool = Program.runTool(["python3", "-c", "import httpx, nacl"]).code == 0
+    private static let hasPackages: Bool = Program.runTool(["python3", "-c", "import httptools, httpx, nacl"]).code == 0
 
     /// Starts the proxy, which reads the disk before it gives its URL.
     private func startForger(of devnet: Devnet) throws -> (process: ChildProcess, url: String) {
@@ -40,7 +40,7 @@ extension NetworkTests {
       try #require(Moment.wait { devnet.api(0).get("/v1/certificates/latest").json["groupKey"].text != old })
     }
 
-    @Test(.enabled(if: hasPackages, "httpx or PyNaCl is not installed"))
+    @Test(.enabled(if: hasPackages, "httptools, httpx or PyNaCl is not installed"))
     func `REKEY-6 a running client follows successions, and refuses the retired key`() async throws {
       let devnet = try Devnet(["--validators", "1", "--no-instruments"], nodes: 1)
       defer { devnet.tearDown() }

@@ -12,9 +12,10 @@ from typing import Self
 from .._blocking_node import BlockingNode
 from .._calls import run_blocking
 from .._client import Client
+from .._connections import Reply
 from .._documents import Document
 from .._errors import ReadError
-from .._node import Reply, Request
+from .._request import Request
 from .._wire import DOLLARS, Reader, counted, hex32, sized, to_units
 from ._key_chain import KeyChain
 from ._library import keccak
@@ -238,10 +239,8 @@ class _ServiceNode(BlockingNode):
 
     _reply_bytes_max = 16 << 20
 
-    async def _send(self, request: Request, seconds: float) -> Reply:
-        return await super()._send(
-            replace(request, headers={**request.headers, "Accept-Encoding": "identity"}), seconds
-        )
+    async def open(self, request: Request, seconds: float) -> Reply:
+        return await super().open(replace(request, headers={**request.headers, "Accept-Encoding": "identity"}), seconds)
 
 
 class _ServiceClient(Client):

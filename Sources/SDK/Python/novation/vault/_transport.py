@@ -7,10 +7,10 @@ from base64 import b64encode
 
 import httpx
 
-from .._deadline import transport, within
 from .._endpoint import Trust
 from .._process import ProcessLocal
 from .._proxy import proxy_for
+from ._deadline import transport, within
 from ._errors import EthereumError
 
 # For a whole request, from connecting until the reply's last byte.
