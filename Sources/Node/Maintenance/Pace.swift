@@ -4,16 +4,29 @@ import Glibc
 import Platform
 import Primitives
 
-/// Takes a fifth of the time: after each step it rests four times as long as the step took.
-final class Pace {
-  private static let rests: Int64 = 4
-  private static let longestRest = 10 * Duration64.second
-  private var since = Clock.monotonic
+/// After each step it rests four times as long as the step waited, for the disk or for a processor. So it rests more
+/// on a busy host. Time in which it computed earns no rest, since its low priority already lets the node go first.
+///
+/// One thread must create it and do the work.
+package final class Pace {
+  private static let restFactor: Int64 = 4
+  private static let longestRest: Int64 = 10 * Duration64.second
+
+  private var stepBegan: Instant = Clock.monotonic
+  private var computedBefore: Int64 = Clock.threadTime
+
+  /// The rest after a step that took `elapsed`, of which the thread ran for `computed`. All are nanoseconds.
+  package static func restLength(elapsed: Int64, computed: Int64) -> Int64 {
+    let waited = max(0, elapsed - computed)
+    return min(waited, longestRest / restFactor) * restFactor
+  }
 
   /// At the end of a step, of some megabytes.
   func rest() {
-    let rest = min((Clock.monotonic - since) * Self.rests, Self.longestRest)
-    usleep(UInt32(clamping: rest / Duration64.microsecond))
-    since = Clock.monotonic
+    let length = Self.restLength(elapsed: Clock.monotonic - stepBegan, computed: Clock.threadTime - computedBefore)
+    let microseconds = UInt32(clamping: length / Duration64.microsecond)
+    if microseconds > 0 { usleep(microseconds) }
+    stepBegan = Clock.monotonic
+    computedBefore = Clock.threadTime
   }
 }
