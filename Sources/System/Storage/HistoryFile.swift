@@ -33,24 +33,28 @@ private enum HistoryFrame {
 
   /// One frame, or one for each block if they are too large for a run.
   static func encode(_ blocks: [PastBlock], chain: Digest) -> [UInt8] {
+    if let run = BlockRun.compress(blocks.map(\.member)[...], chain: chain) { return encode(blocks, as: run) }
     var file = WireWriter()
-    if let run = BlockRun.compress(blocks.map(\.member)[...], chain: chain) {
+    for past in blocks {
       var frame = WireWriter()
-      frame.write(raw: marker)
-      frame.write(UInt32(blocks.count))
-      frame.write(bytes: run)
-      for past in blocks { frame.write(bytes: past.certificate ?? []) }
+      frame.write(past.block)
+      frame.write(bytes: past.events ?? [])
+      frame.write(bytes: past.certificate ?? [])
       file.write(bytes: frame.bytes)
-    } else {
-      for past in blocks {
-        var frame = WireWriter()
-        frame.write(past.block)
-        frame.write(bytes: past.events ?? [])
-        frame.write(bytes: past.certificate ?? [])
-        file.write(bytes: frame.bytes)
-      }
     }
     return file.bytes
+  }
+
+  /// The frame of blocks that are already compressed into `run`.
+  static func encode(_ blocks: [PastBlock], as run: [UInt8]) -> [UInt8] {
+    var frame = WireWriter()
+    frame.write(raw: marker)
+    frame.write(UInt32(blocks.count))
+    frame.write(bytes: run)
+    for past in blocks { frame.write(bytes: past.certificate ?? []) }
+    var file = WireWriter()
+    file.write(bytes: frame.finish())
+    return file.finish()
   }
 
   /// `bytes`: a frame without its length.
@@ -77,6 +81,32 @@ private enum HistoryFrame {
   }
 }
 
+/// Makes frames of consecutive blocks. A run of the ledger becomes a frame as it is, and other blocks wait to fill one.
+private struct FrameBuilder {
+  private let chain: Digest
+  private var waiting: [PastBlock] = []
+  private var waitingBytes: Int = 0
+
+  init(chain: Digest) { self.chain = chain }
+
+  /// Returns the frames that are complete now, which may be none.
+  mutating func add(_ stretch: PastStretch, isLast: Bool) -> [UInt8] {
+    if let run = stretch.run { return flush() + HistoryFrame.encode(stretch.blocks, as: run) }
+    waiting += stretch.blocks
+    waitingBytes += stretch.plainBytes
+    let isFull = waiting.count >= HistoryFrame.blocksMax || waitingBytes >= HistoryFrame.bytesEnough
+    return isFull || isLast ? flush() : []
+  }
+
+  private mutating func flush() -> [UInt8] {
+    guard !waiting.isEmpty else { return [] }
+    let frames = HistoryFrame.encode(waiting, chain: chain)
+    waiting = []
+    waitingBytes = 0
+    return frames
+  }
+}
+
 public enum HistoryFile {
   private static let stepBytes: Int = BlockCopier.stepBytes
 
@@ -87,25 +117,27 @@ public enum HistoryFile {
     progress: (Height) throws(StoreError) -> Void = { _ in }
   ) throws(StoreError) -> HistoryPart {
     let file = try PosixFile.create(path)
-    var (end, runBytes, unsynced) = (0, 0, 0)
-    var run: [PastBlock] = []
+    var (end, unsynced) = (0, 0)
+    var next: Height = heights.lowerBound
+    var builder = FrameBuilder(chain: store.chain)
     var digest = Blake2bStream()
-    for height in heights {
-      let past = try store.wholePast(at: height)
-      run.append(past)
-      runBytes += past.member.plainBytes
-      let isLast = height == heights.upperBound
-      guard run.count == HistoryFrame.blocksMax || runBytes >= HistoryFrame.bytesEnough || isLast else { continue }
-      let frame = HistoryFrame.encode(run, chain: store.chain)
-      try file.write(frame, at: end)
-      digest.update(frame)
-      (end, unsynced, run, runBytes) = (end + frame.count, unsynced + runBytes, [], 0)
+    while next <= heights.upperBound {
+      let frameLimit: Height = next.saturatingAdding(Height(HistoryFrame.blocksMax - 1))
+      let stretch = try store.stretch(beginning: next...min(heights.upperBound, frameLimit))
+      next += Height(stretch.blocks.count)
+      unsynced += stretch.plainBytes
+      let isLast = next > heights.upperBound
+      let frames: [UInt8] = builder.add(stretch, isLast: isLast)
+      guard !frames.isEmpty else { continue }
+      try file.write(frames, at: end)
+      digest.update(frames)
+      end += frames.count
       guard unsynced >= stepBytes || isLast else { continue }
       // Little at a time, so that a node on the same disk does not wait for much.
       try file.synchronise(metadata: isLast)
       file.dropFromCache()
       unsynced = 0
-      try progress(height)
+      try progress(next - 1)
     }
     try PosixFile.synchroniseDirectory(of: path)
     let part = HistoryPart(first: heights.lowerBound, last: heights.upperBound, bytes: end, digest: digest.finish())

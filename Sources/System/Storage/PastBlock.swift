@@ -12,6 +12,15 @@ struct PastBlock {
   var member: BlockRun.Member { BlockRun.Member(block: block, events: events) }
 }
 
+/// All blocks of one run of a ledger, or a single block.
+struct PastStretch {
+  let blocks: [PastBlock]
+  /// The run as the ledger stores it, so that nobody has to compress it again. Nil for a single block.
+  let run: [UInt8]?
+
+  var plainBytes: Int { blocks.reduce(0) { $0 + $1.member.plainBytes } }
+}
+
 extension LMDBStore {
   /// Throws `missing` for a height outside the ledger.
   func past(at height: Height, in view: Transaction) throws(StoreError) -> PastBlock {
@@ -29,13 +38,23 @@ extension LMDBStore {
   }
 
   /// The same, and requires events, which only a ledger's first block may lack.
-  func wholePast(at height: Height) throws(StoreError) -> PastBlock {
-    try environment.read { (view) throws(StoreError) in
-      let found = try past(at: height, in: view)
-      if found.events == nil, try first(in: view) != height {
-        throw Schema.events.damage(at: height.keyBytes, in: path, "is missing")
+  private func wholePast(at height: Height, in view: Transaction) throws(StoreError) -> PastBlock {
+    let found = try past(at: height, in: view)
+    if found.events == nil, try first(in: view) != height {
+      throw Schema.events.damage(at: height.keyBytes, in: path, "is missing")
+    }
+    return found
+  }
+
+  /// The first of these blocks, and the rest of its run if that lies within them. Each is decoded and must be whole.
+  func stretch(beginning heights: ClosedRange<Height>) throws(StoreError) -> PastStretch {
+    try environment.read { (view) throws(StoreError) -> PastStretch in
+      var blocks: [PastBlock] = [try wholePast(at: heights.lowerBound, in: view)]
+      guard let run = try RunTable(transaction: view).frame(beginning: heights) else {
+        return PastStretch(blocks: blocks, run: nil)
       }
-      return found
+      for height in (heights.lowerBound...run.last).dropFirst() { blocks.append(try wholePast(at: height, in: view)) }
+      return PastStretch(blocks: blocks, run: run.bytes)
     }
   }
 
@@ -54,7 +73,9 @@ extension LMDBStore {
   public func lastDamaged(in heights: Range<Height>, step: () -> Void) -> (height: Height, error: StoreError)? {
     for height in heights.reversed() {
       if height % 1000 == 0 { step() }
-      do throws(StoreError) { _ = try wholePast(at: height) } catch {
+      do throws(StoreError) {
+        _ = try environment.read { (view) throws(StoreError) -> PastBlock in try wholePast(at: height, in: view) }
+      } catch {
         return error.isDamage ? (height, error) : nil
       }
     }

@@ -147,6 +147,28 @@ struct RunTable {
     return entries
   }
 
+  /// The compressed run that begins with the first of these heights and ends within them, and its last height. Nil if
+  /// there is none, or if a repair has stored some of its blocks or events by themselves.
+  func frame(beginning heights: ClosedRange<Height>) throws(StoreError) -> (bytes: [UInt8], last: Height)? {
+    // The key of a block that stands by itself comes before those of its run, so then no span is found.
+    guard let span = try span(covering: heights.lowerBound), span.first == heights.lowerBound,
+      span.last <= heights.upperBound
+    else { return nil }
+    var hasSingleEvents = false
+    try transaction.scanLengths(.events, from: span.first.keyBytes) { key, _ in
+      hasSingleEvents = Height(keyBytes: key) <= span.last
+      return false
+    }
+    guard !hasSingleEvents else { return nil }
+    return (bytes: try joinedPieces(of: span), last: span.last)
+  }
+
+  private func joinedPieces(of span: Span) throws(StoreError) -> [UInt8] {
+    var bytes: [UInt8] = []
+    for piece in try entries(endingAt: span.last) { bytes += piece.value }
+    return bytes
+  }
+
   private func span(covering height: Height) throws(StoreError) -> Span? {
     var found: Span?
     try transaction.scanLengths(.blocks, from: height.keyBytes) { key, _ in
@@ -161,8 +183,7 @@ struct RunTable {
       let first = try transaction.get(StoredHeight.self, .meta, LMDBStore.Key.first), height >= first.height
     else { return nil }
     if let known = transaction.runs[span] { return (known, span) }
-    var frame: [UInt8] = []
-    for piece in try entries(endingAt: span.last) { frame += piece.value }
+    let frame: [UInt8] = try joinedPieces(of: span)
     guard let run = BlockRun(frame: frame, count: span.count) else { throw damage(span, "cannot be decompressed") }
     transaction.runs.keep(run, as: span)
     return (run, span)

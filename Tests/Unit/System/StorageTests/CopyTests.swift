@@ -107,6 +107,32 @@ import Wire
       kind { () throws(StoreError) in _ = try HistoryFile.write(199...200, of: store, to: path + "3") } == .missing)
   }
 
+  /// Seven of these blocks make a run of the ledger. A frame that is compressed anew would take up to 27.
+  @Test(arguments: [(0...20, 7), (3...20, 4), (6...14, 1), (7...12, 6), (14...29, 7)] as [(ClosedRange<Height>, UInt8)])
+  func aHistoryFileTakesWholeRunsAsTheyAre(heights: ClosedRange<Height>, inFirstFrame: UInt8) throws {
+    let store = try open("ledger")
+    for height in 0..<31 as Range<Height> {
+      var block = storedBlock(height, transactions: [digest(1000 + Int(height))], stateRoot: StateTree().root)
+      block.batches = [noise(40_000, seed: height)]
+      var commit = LedgerCommit(blocks: [block])
+      commit.events = [StoredEvents(height: height, bytes: [1, UInt8(height)])]
+      commit.certificates = [StoredCertificate(height: height, bytes: [2, UInt8(height)])]
+      try store.commit(commit)
+    }
+    let path = scratch.path + "/history"
+    let part = try HistoryFile.write(heights, of: store, to: path)
+    // The count follows the frame's length and its marker.
+    #expect(Scratch.read(path)[12] == inFirstFrame)
+    try store.copy(to: scratch.path + "/newest", blocksFrom: heights.upperBound + 1)
+    try open("newest").copy(to: scratch.path + "/copy", blocksFrom: 0, after: [(path, part)])
+    let copy = try open("copy")
+    for height in heights {
+      #expect(try copy.block(at: height) == store.block(at: height))
+      #expect(try copy.events(at: height) == store.events(at: height))
+      #expect(try copy.certificate(at: height) == store.certificate(at: height))
+    }
+  }
+
   @Test func store6_noCopyIsLargerThanItsSource() throws {
     let store = try open("ledger")
     for start in stride(from: 0, to: 300 as Height, by: 10) {
