@@ -48,8 +48,11 @@ struct BackupRotation {
     _ what: String, loss: (StoredBackup) throws -> Height?, verify: (StoredBackup) throws -> Void
   ) {
     func lost(by backup: StoredBackup) -> Height { read(backup.name) { try loss(backup) } ?? .max }
+    let leaving = older.filter { expired.contains($0.name) }
+    // Finding a loss may check every page of a store.
+    guard !leaving.isEmpty else { return }
     let limit = (try? loss(new)) ?? .max
-    guard older.filter({ expired.contains($0.name) }).contains(where: { lost(by: $0) < limit }) else { return }
+    guard leaving.contains(where: { lost(by: $0) < limit }) else { return }
     let better = older.reversed().map { (backup: $0, loss: lost(by: $0)) }.filter { $0.loss < limit }
     let best = better.sorted { $0.loss < $1.loss }.map(\.backup).first { backup in
       read(backup.name) { try verify(backup) } != nil

@@ -18,6 +18,11 @@ final class CopyStream {
     }
   }
 
+  /// Linux's `F_SETPIPE_SZ`, which Swift's Glibc module lacks.
+  private static let setPipeSize: Int32 = 1031
+  /// What LMDB writes at once. With the default of 64 KiB, the two threads would wait for each other 16 times as often.
+  private static let pipeBytes: Int32 = 1 << 20
+
   private let work: Work
   private let input: Int32
   private let path: String
@@ -27,6 +32,8 @@ final class CopyStream {
     self.path = path
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw PosixFile.failure("copy", path) }
+    // If the system refuses, the copy is only slower.
+    _ = fcntl(ends[0], Self.setPipeSize, Self.pipeBytes)
     input = ends[0]
     work = Work(environment, ends[1])
     var created = pthread_t()

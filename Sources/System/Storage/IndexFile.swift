@@ -20,20 +20,29 @@ public final class IndexFile: Sendable {
     environment = try Environment(reading: path, tableNames: ["index"], isAtRest: isAtRest)
   }
 
-  /// Writes a compact, consistent copy, which appears only after every value in it has been read back.
-  public func copy(to target: String, wrote: (_ bytes: Int) throws(StoreError) -> Void) throws(StoreError) {
+  /// Writes a compact, consistent copy, which appears only after every value in it has been read back. Returns the
+  /// copy, open for reading, since opening it again would check all its pages again.
+  public func copy(
+    to target: String, wrote: (_ bytes: Int) throws(StoreError) -> Void
+  ) throws(StoreError) -> IndexFile {
     let temporary = target + ".new"
     defer { PosixFile.remove(temporary) }
     try environment.copy(to: temporary, wrote: wrote)
     try PosixFile.open(temporary)?.makePrivate()
     try PosixFile.open(temporary)?.synchronise(metadata: true)
-    try IndexFile(reading: temporary, isAtRest: true).verify()
+    let written = try IndexFile(reading: temporary, isAtRest: true)
+    try written.verify()
     try PosixFile.rename(temporary, to: target)
     try PosixFile.synchroniseDirectory(of: target)
+    return written
   }
 
   /// Throws `damaged` for the first entry that is wrong. The pages were checked when the file was opened.
-  public func verify() throws(StoreError) { try scan(from: []) { _, _ in true } }
+  public func verify() throws(StoreError) {
+    try environment.read { (view) throws(StoreError) in
+      try TableScan(table: Self.table, view: view).forEach { _, _ in true }
+    }
+  }
 
   /// SCRUB-1
   public var damage: DamageLog { environment.damage }

@@ -2,6 +2,7 @@
 
 public import Ledger
 public import Primitives
+import Wire
 
 /// What `verify` found to be whole.
 public struct LedgerVerification: Hashable, Sendable {
@@ -134,14 +135,25 @@ extension LMDBStore {
   ) throws(StoreError) {
     // Pruning a damaged block leaves its entries behind, which lookups ignore.
     let first = found.firstHeight ?? 0
-    try transaction.walk(.transactions) { (key, _) throws(StoreError) in
-      guard let hash = Digest(key), let place = try place(of: hash, in: transaction),
-        let head = found.head, place.height <= head.height
-      else { throw Schema.transactions.damage(at: key, in: path, "points to a missing block") }
-      if place.height >= first { found.transactions += 1 }
+    let newest: Height? = found.head?.height
+    var wrongKey: [UInt8]?
+    // The check of the pages has shown that the keys are in order, so a lookup would find each entry that this passes.
+    try TableScan(table: .transactions, view: transaction).forEach { key, value in
+      guard key.count == MemoryLayout<Digest>.size,
+        let entry = try? WireReader.decode(TransactionPlace.self, from: Array(value)),
+        let newest, entry.height <= newest
+      else {
+        wrongKey = Array(key)
+        return false
+      }
+      if entry.height >= first { found.transactions += 1 }
       step()
       return true
     }
+    guard let wrongKey else { return }
+    // A value that cannot be decoded has an error of its own, which the lookup throws.
+    if let hash = Digest(wrongKey) { _ = try place(of: hash, in: transaction) }
+    throw Schema.transactions.damage(at: wrongKey, in: path, "points to a missing block")
   }
 
   private func verifyRecords(

@@ -72,8 +72,10 @@ public struct AccountHistoryFile: Sendable {
     }
     defer { source.close() }
     try FileAccess.makeDirectory(FilePaths.directory(of: other.path), mode: 0o700)
-    try source.copy(to: other.path, wrote: wrote)
-    return try other.coverage(chain: chain)?.height
+    let written = try source.copy(to: other.path, wrote: wrote)
+    defer { written.close() }
+    let covered: HistoryCoverage? = try AccountHistory(opening: written, chain: chain)?.coverage
+    return covered?.height
   }
 }
 

@@ -110,6 +110,7 @@ import Wire
     try damage(path, (digest(4).bytes, 30))
     let file = try IndexFile(path: path)
     #expect(file.scrub(from: []) == nil && file.damage.sites.count == 1)
+    #expect(kind { () throws(StoreError) in try file.verify() } == .damaged)
     #expect(kind { () throws(StoreError) in _ = try file.value(for: digest(4).bytes) } == .damaged)
     #expect(try file.value(for: digest(5).bytes) == [1])
   }
