@@ -8,11 +8,28 @@ public enum Decimal {
 
   /// `value` / 10^`scale` with all `scale` decimals: `format(1_500_000, scale: 6)` is "1.500000".
   public static func format(_ value: Int64, scale: Int) -> String {
-    let digits = String(value.magnitude)
-    let padded = digits.count > scale ? digits : String(repeating: "0", count: scale + 1 - digits.count) + digits
-    let whole = padded.dropLast(scale)
-    let sign = value < 0 ? "-" : ""
-    return scale == 0 ? sign + whole : "\(sign)\(whole).\(padded.suffix(scale))"
+    var digits = 1
+    var higher = value.magnitude / 10
+    while higher > 0 {
+      digits += 1
+      higher /= 10
+    }
+    let signLength = value < 0 ? 1 : 0
+    let length = signLength + max(digits, scale + 1) + (scale > 0 ? 1 : 0)
+    // An export has several amounts in each of its rows, so the text is written as bytes.
+    return String(unsafeUninitializedCapacity: length) { text in
+      var rest = value.magnitude
+      for place in (signLength..<length).reversed() {
+        if scale > 0, place == length - 1 - scale {
+          text[place] = UInt8(ascii: ".")
+        } else {
+          text[place] = UInt8(ascii: "0") + UInt8(rest % 10)
+          rest /= 10
+        }
+      }
+      if value < 0 { text[0] = UInt8(ascii: "-") }
+      return length
+    }
   }
 
   /// The scaled integer of a decimal text such as "-12.5". Nil if it is not a plain decimal number (no exponent, no

@@ -20,5 +20,7 @@ import Testing
       }
     }
     #expect(Decimal.format(.min, scale: 6) == "-9223372036854.775808")
+    #expect(Decimal.format(-5, scale: 3) == "-0.005" && Decimal.format(1_000, scale: 3) == "1.000")
+    #expect(Decimal.format(0, scale: 0) == "0" && Decimal.format(-10, scale: 0) == "-10")
   }
 }
