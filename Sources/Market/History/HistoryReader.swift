@@ -30,6 +30,16 @@ public struct HistoryReader: Sendable {
     try record(HistoryKeys.update(of: account, at: height))
   }
 
+  /// The first block from `height` on that has an update of the account.
+  public func firstUpdate(of account: AccountID, from height: Height) throws(StoreError) -> Height? {
+    var found: Height?
+    try store.scan(from: HistoryKeys.update(of: account, at: height)) { key, _ in
+      if key.starts(with: HistoryKeys.updates(of: account)) { found = HistoryKeys.lastNumber(of: key) }
+      return false
+    }
+    return found
+  }
+
   public func profit(of account: AccountID) throws(StoreError) -> AccountProfit {
     try record(HistoryKeys.profit(of: account)) ?? AccountProfit()
   }
