@@ -1811,9 +1811,14 @@ paths:
         - $ref: "#/components/parameters/ToHeight"
         - $ref: "#/components/parameters/EventAccount"
         - $ref: "#/components/parameters/EventTypes"
+        - name: tradesOf
+          in: query
+          description: "An account, or all. Lists each trade once, as its taker's event with makerOrder and makerFee."
+          schema:
+            type: string
       responses:
         "200":
-          description: "At most 2000 blocks and slightly more than 5000 events; fewer if the blocks contain very many other events."
+          description: "At most 2000 blocks that were read, and about 5000 events; fewer among very many other events."
           content:
             application/json:
               schema:
@@ -4858,6 +4863,10 @@ components:
         role:
           description: "Either taker or maker."
           type: string
+        makerOrder:
+          $ref: "#/components/schemas/Integer"
+        makerFee:
+          $ref: "#/components/schemas/Decimal"
         detail:
           description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope or a change, the kind of a private book's event, or the amount of a deposit that waits or was stopped."
           type: string

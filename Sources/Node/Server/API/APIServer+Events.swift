@@ -2,6 +2,7 @@
 
 import Clearing
 import Execution
+import History
 import Hummingbird
 import Ledger
 import NIOCore
@@ -11,22 +12,6 @@ import Storage
 import Wire
 
 extension APIServer {
-  /// Blocks and events that one answer looks at, and events that it tells, after which it ends with the block it is in.
-  private static let eventBlocksMax: Height = 2_000
-  private static let eventsReadMax = 100_000
-  private static let eventsMax = 5_000
-  static let eventTypes: Set<String> = InterchainEventDocument.types.union([
-    "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
-    "gain", "depositWaiting", "depositStopped",
-    "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn", "marketChange",
-    "measure", "validatorChange",
-    "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned", PrivateBookEventDocument.type,
-  ])
-  /// A request that names no types gets those that concern an account.
-  private static let defaultEventTypes: Set<String> = eventTypes.subtracting([
-    "outageAddOn", "marketChange", "measure", "validatorChange", "sealClosed", "sealOpened", "sealAbandoned",
-  ])
-
   func events(_ request: Request) async throws -> Response {
     let query = request.uri.queryParameters
     // Blocks that the ledger has already do not change.
@@ -45,35 +30,19 @@ extension APIServer {
         .gone, "pruned", "this ledger starts at height \(first); earlier blocks were pruned",
         hint: "Start at height \(first), or use a node with ledger.history = \"full\".")
     }
-    let account: AccountID? = try query.account("account")
-    let types = Set((query["types"] ?? "").split(separator: ",").map(String.init))
-    guard types.isSubset(of: Self.eventTypes) else {
-      throw APIError.malformed(
-        "unknown type in \"\(types.sorted().joined(separator: ",").prefix(80))\"",
-        hint: "Choose from \(Self.eventTypes.sorted().joined(separator: ", ")).")
+    let filter = try EventFilter(request)
+    let heights: Range<Height> = from..<max(from, last + 1)
+    var selection: BlockSelection = .all
+    if let account = filter.account {
+      selection = await history.blocks(withEventsOf: account, in: heights, limit: EventPage.blocksMax)
     }
-    let wanted: Set<String> = types.isEmpty ? Self.defaultEventTypes : types
-    var document = EventsDocument(
-      events: [], from: from, to: from.subtracting(1) ?? 0, next: nil, first: first, head: head,
-      stateRoot: (newest?.stateRoot ?? .zero).hex, consistency: "local")
-    var height = from
-    var read = 0
-    while height <= last {
-      guard height - from < Self.eventBlocksMax, read < Self.eventsReadMax, document.events.count < Self.eventsMax
-      else {
-        document.next = height
-        break
-      }
-      let happened = try events(at: height)
-      read += happened.events.count
-      let found = EventDocuments(happened, height: height, underlyings: underlyings).documents
-      document.events += found.filter { event in
-        (account == nil || event.account == account?.hex) && wanted.contains(event.type)
-      }
-      document.to = height
-      height += 1
-    }
-    return APIResponse.json(document)
+    let page = try EventPage(filter, in: heights, selection: selection, underlyings: underlyings) { try events(at: $0) }
+    let document = EventsDocument(
+      events: page.events, from: from, to: (page.next ?? heights.upperBound) - 1, next: page.next, first: first,
+      head: head, stateRoot: (newest?.stateRoot ?? .zero).hex, consistency: "local")
+    var body = ByteBuffer(bytes: document.json())
+    body.writeInteger(UInt8(ascii: "\n"))
+    return APIResponse.response(body)
   }
 
   /// The block of the genesis has no events, and neither has that of a synced state.

@@ -130,7 +130,7 @@ extension Route {
     Route(.get, "/v1/certificates/{height}", .everyone(.read), query: "proof votes") {
       try await $0.api.certificate($0.request, $0.context)
     },
-    Route(.get, "/v1/events", .everyone(.scan), query: "from to account types") { call in
+    Route(.get, "/v1/events", .everyone(.scan), query: "from to account types tradesOf") { call in
       try await offLoop { try await call.api.events(call.request) }
     },
     Route(.get, "/v1/stream", .everyone(.stream), query: "topics instruments underlying expiry account from") {

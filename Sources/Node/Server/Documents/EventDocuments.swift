@@ -3,6 +3,7 @@
 public import APIModel
 import Clearing
 import Governance
+import History
 import Node
 import Primitives
 import SealQueue
@@ -36,6 +37,8 @@ public struct EventDocument: Codable, Sendable {
   public var order: IntegerText?
   /// Either taker or maker.
   public var role: String?
+  public var makerOrder: IntegerText?
+  public var makerFee: DecimalText?
   /// Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in
   /// a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an
   /// offence and its penalty, the state of an envelope or a change, the kind of a private book's event, or the amount of
@@ -74,18 +77,21 @@ public struct EventsDocument: Codable, Sendable {
   public var consistency: ConsistencyText
 }
 
-/// Makes documents of one block's events.
+/// Makes documents of those of one block's events that a filter wants.
 struct EventDocuments {
   let height: Height
   let underlyings: [UnderlyingTerms]
+  private let filter: EventFilter
   private let time: String
+  private var names: [InstrumentID: String] = [:]
   private var settlementPrices: [UnderlyingID: [Timestamp: Price]] = [:]
   private var totals: FundingTotals = FundingTotals()
   private(set) var documents: [EventDocument] = []
 
-  init(_ happened: BlockEvents, height: Height, underlyings: [UnderlyingTerms]) {
+  init(_ happened: BlockEvents, height: Height, underlyings: [UnderlyingTerms], filter: EventFilter) {
     self.height = height
     self.underlyings = underlyings
+    self.filter = filter
     time = ISO8601.format(happened.timestamp)
     // An expiry's price stands behind what it paid.
     for event in happened.events {
@@ -102,6 +108,7 @@ struct EventDocuments {
   private mutating func add(_ event: Event) {
     let sequence = event.sequence
     totals.follow(event.kind)
+    guard filter.mayInclude(event.kind) else { return }
     switch event.kind {
     case .deposit(let account, let amount, _): append(sequence, "deposit", account) { $0.amount = money(amount) }
     case .depositWaiting(let account, let amount, _, _):
@@ -128,7 +135,8 @@ struct EventDocuments {
       }
     case .trade(let trade): add(trade, sequence, combo: nil)
     case .comboTrade(let combo):
-      for leg in combo.legs { add(leg, sequence, combo: name(combo.combo)) }
+      let name = self.name(combo.combo)
+      for leg in combo.legs { add(leg, sequence, combo: name) }
     case .negotiatedTrade(let trade):
       for leg in trade.trades { add(leg, sequence, combo: "negotiated") }
     case .settled(let account, let instrument, let quantity, let amount):
@@ -216,13 +224,13 @@ struct EventDocuments {
     case .sealClosed, .sealOpened, .sealAbandoned: addSeal(event, .sealFees, amount: nil)
     case .interchain(let event):
       let document: InterchainEventDocument = InterchainEventDocument(event, height: height)
-      append(sequence, "\(event.kind)", event.account == .zero ? .escrow : event.account) {
+      append(sequence, "\(event.kind)", event.listedAccount) {
         $0.detail = document.subject
         $0.interchain = document
       }
     case .privateBook(let event):
       let document: PrivateBookEventDocument = PrivateBookEventDocument(event, height: height)
-      append(sequence, PrivateBookEventDocument.type, event.account == .zero ? .pool(event.book) : event.account) {
+      append(sequence, PrivateBookEventDocument.type, event.listedAccount) {
         $0.detail = document.kind
         $0.privateBook = document
       }
@@ -240,33 +248,52 @@ struct EventDocuments {
   }
 
   private mutating func add(_ trade: TradeEvent, _ sequence: UInt64, combo: String?) {
-    let premium = trade.instrument.kind?.isOption == true ? trade.price / Limits.pricePerLot &* trade.quantity : nil
-    let sides: [(AccountID, AccountID, Int64, OrderID, Amount, String)] = [
-      (trade.taker, trade.maker, trade.takerSide.sign, trade.takerOrder, trade.takerFee, "taker"),
-      (trade.maker, trade.taker, -trade.takerSide.sign, trade.makerOrder, trade.makerFee, "maker"),
-    ]
-    let name = self.name(trade.instrument)
-    for (account, other, sign, order, fee, role) in sides {
-      append(sequence, "trade", account, other) {
-        $0.instrument = name
-        $0.quantity = lots(sign &* trade.quantity)
-        $0.price = money(trade.price)
-        $0.amount = premium.map { money(-sign &* $0) }
-        $0.fee = money(fee)
-        $0.trade = trade.trade
-        $0.order = String(order)
-        $0.role = role
-        $0.detail = combo
+    guard filter.types.contains("trade") else { return }
+    if filter.joinsTrades {
+      guard filter.includes(trade.taker) || filter.includes(trade.maker) else { return }
+      var document = side(of: trade, isTaker: true, sequence, combo: combo)
+      document.makerOrder = String(trade.makerOrder)
+      document.makerFee = money(trade.makerFee)
+      documents.append(document)
+    } else {
+      for isTaker in [true, false] where filter.includes(isTaker ? trade.taker : trade.maker) {
+        let document = side(of: trade, isTaker: isTaker, sequence, combo: combo)
+        documents.append(document)
       }
     }
   }
 
-  private func name(_ id: InstrumentID) -> String { InstrumentName.format(id, underlyings: underlyings) }
+  private mutating func side(of trade: TradeEvent, isTaker: Bool, _ sequence: UInt64, combo: String?) -> EventDocument {
+    let premium = trade.instrument.kind?.isOption == true ? trade.price / Limits.pricePerLot &* trade.quantity : nil
+    let sign: Int64 = isTaker ? trade.takerSide.sign : -trade.takerSide.sign
+    let account: AccountID = isTaker ? trade.taker : trade.maker
+    let other: AccountID = isTaker ? trade.maker : trade.taker
+    var document = EventDocument(
+      height: height, time: time, sequence: sequence, type: "trade", account: account.hex, counterparty: other.hex)
+    document.instrument = name(trade.instrument)
+    document.quantity = lots(sign &* trade.quantity)
+    document.price = money(trade.price)
+    document.amount = premium.map { money(-sign &* $0) }
+    document.fee = money(isTaker ? trade.takerFee : trade.makerFee)
+    document.trade = trade.trade
+    document.order = String(isTaker ? trade.takerOrder : trade.makerOrder)
+    document.role = isTaker ? "taker" : "maker"
+    document.detail = combo
+    return document
+  }
+
+  private mutating func name(_ id: InstrumentID) -> String {
+    if let known = names[id] { return known }
+    let name = InstrumentName.format(id, underlyings: underlyings)
+    names[id] = name
+    return name
+  }
 
   private mutating func append(
     _ sequence: UInt64, _ type: String, _ account: AccountID, _ counterparty: AccountID? = nil,
     _ fill: (inout EventDocument) -> Void
   ) {
+    guard filter.includes(account), filter.types.contains(type) else { return }
     var document = EventDocument(
       height: height, time: time, sequence: sequence, type: type, account: account.hex,
       counterparty: counterparty?.hex)

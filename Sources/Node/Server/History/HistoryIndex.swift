@@ -84,6 +84,8 @@ final class HistoryIndex {
 
   var coverage: HistoryCoverage { history.coverage }
   var marketHeight: Height { history.marketCoverage.height }
+  /// The latest block that every part of the index has.
+  var backfilledHeight: Height { min(marketHeight, history.eventsHeight) }
   var hasLookups: Bool { history.hasLookups }
 
   func totalFill(ofOpen id: OrderID) -> Quantity? { history.totalFill(ofOpen: id) }
@@ -94,16 +96,20 @@ final class HistoryIndex {
     try saveIfDue()
   }
 
-  /// HISTORY-6: one step of the market's history towards the accounts'. False if it needs a block that the ledger has yet to commit.
-  func backfillMarket() throws -> Bool {
-    guard marketHeight < coverage.height else { return true }
+  /// HISTORY-6: one step of the market's history and the lists of heights towards the accounts' history. False if it needs a
+  /// block that the ledger has yet to commit.
+  func backfill() throws -> Bool {
+    guard backfilledHeight < coverage.height else { return true }
     let (first, head) = try source.extent()
-    guard marketHeight < head else { return false }
-    for _ in 0..<Self.backfillBlocks where marketHeight < min(head, coverage.height) {
-      if let block = try source.events(at: marketHeight + 1) {
-        history.backfillMarket(block)
+    guard backfilledHeight < head else { return false }
+    for _ in 0..<Self.backfillBlocks where backfilledHeight < min(head, coverage.height) {
+      let next: Height = backfilledHeight + 1
+      if let block = try source.events(at: next) {
+        if marketHeight < next { history.backfillMarket(block) }
+        if history.eventsHeight < next { history.backfillEvents(block) }
       } else {
-        history.skipMarket(to: first)
+        if marketHeight < next { history.skipMarket(to: first) }
+        if history.eventsHeight < next { history.skipEvents(to: first) }
       }
     }
     try saveIfDue()
@@ -148,6 +154,18 @@ final class HistoryIndex {
 
   func update(of account: AccountID, at height: Height) throws(StoreError) -> AccountUpdate? {
     height > savedHeight ? unsaved[height]?[account] : try history.reader.update(of: account, at: height)
+  }
+
+  /// No block from `height` to just before the result has an update of the account.
+  func nextUpdate(of account: AccountID, from height: Height) throws(StoreError) -> Height {
+    guard height >= coverage.first, height <= savedHeight else { return height }
+    return try history.reader.firstUpdate(of: account, from: height) ?? savedHeight + 1
+  }
+
+  func blocks(withEventsOf account: AccountID, in heights: Range<Height>, limit: Int) throws(StoreError)
+    -> BlockSelection
+  {
+    try history.blocks(withEventsOf: account, in: heights, limit: limit)
   }
 
   /// The index stops well before the ledger would.

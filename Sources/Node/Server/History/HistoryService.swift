@@ -149,6 +149,25 @@ final class HistoryService: @unchecked Sendable {
     }
   }
 
+  /// No block from `height` to just before the result has an update of the account.
+  func nextUpdate(of account: AccountID, from height: Height) async throws -> Height {
+    try await withIndex { try $0.nextUpdate(of: account, from: height) }
+  }
+
+  /// HISTORY-9: the blocks that a search for the account's events has to read. It starts the index if necessary, but does not
+  /// wait for it to catch up: where the index is off, behind or broken, every block is selected.
+  func blocks(withEventsOf account: AccountID, in heights: Range<Height>, limit: Int) async -> BlockSelection {
+    guard configuration.api.accountHistory != .off, !heights.isEmpty else { return .all }
+    guard inbox.withLock({ $0.isStarted }) else {
+      schedule { $0.isStarted = true }
+      return .all
+    }
+    let selection: BlockSelection? = try? await withIndex {
+      try $0.blocks(withEventsOf: account, in: heights, limit: limit)
+    }
+    return selection ?? .all
+  }
+
   /// Calls `answer` when the history is at exactly this height. Call it on the replica's loop with the final height, so that the
   /// history cannot have passed it.
   func read(at height: Height, answer: @escaping Read) {
@@ -277,8 +296,8 @@ final class HistoryService: @unchecked Sendable {
         file, source: source, hasGap: hasGap, home: configuration.node.home, duties: host.duties, log: log)
     (self.index, failure) = (index, nil)
     try index.checkDamage(log: log)
-    // The accounts wait for the ledger's commit here, or the market would stay behind them for ever.
-    guard try index.backfillMarket() else {
+    // The accounts wait for the ledger's commit here, or a backfill would stay behind them for ever.
+    guard try index.backfill() else {
       try answerReads(from: index)
       return false
     }
@@ -291,7 +310,7 @@ final class HistoryService: @unchecked Sendable {
     case .notYet:
       guard readingLedger else { return false }
       if !index.hasLookups { try index.backfillLookups() }
-      return !index.hasLookups || index.marketHeight < index.coverage.height
+      return !index.hasLookups || index.backfilledHeight < index.coverage.height
     case .gone:
       (hasGap, hasSkippedDamage) = (true, host.scrubber.isLost(next))
       self.index.take()?.close()

@@ -115,6 +115,12 @@ extension APIServer {
       switch start {
       case .accepted(let subscriber, let backlog, _, _): return (host.slot(of: subscriber), backlog)
       case .gone:
+        if asked.wanted.topics == ["account"], let account = asked.wanted.account {
+          // Such a stream gets nothing from a block without an update of its account.
+          let next: Height = try await history.nextUpdate(of: account, from: past.height)
+          try past.skip(to: next)
+          writer.skip(to: past.height)
+        }
         let began: Int64 = Clock.threadTime
         let blocks: [StreamBlock] = try past.next()
         try await ReadBudget.current?.rest(afterScanning: Clock.threadTime - began)

@@ -41,6 +41,12 @@ struct LedgerEvents: Sendable {
     return blocks
   }
 
+  /// Passes over the blocks below `target`, as far as the ledger has them.
+  mutating func skip(to target: Height) throws {
+    let head: Height = try store.head()?.height ?? 0
+    height = max(height, min(target, head))
+  }
+
   private func read(_ height: Height) throws -> StreamBlock? {
     guard let head = try store.head()?.height, height <= head else { return nil }
     guard let stored = try store.block(at: height), let bytes = try store.events(at: height) else {

@@ -4,7 +4,7 @@
 import Platform
 import Primitives
 
-struct JSONBuffer: ~Copyable {
+package struct JSONBuffer: ~Copyable {
   private static let initialCapacity: Int = 4 << 10
   /// Memory above this is released when the buffer is reused.
   private static let retainedMax: Int = 1 << 20
@@ -15,14 +15,16 @@ struct JSONBuffer: ~Copyable {
   /// Whether the next key or element follows another.
   private var needsComma: Bool = false
 
+  package init() {}
+
   deinit { storage.deallocate() }
 
   /// Valid until the next change.
-  var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: storage, count: count) }
+  package var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: storage, count: count) }
 
   static func quoted(_ text: String) -> String { JSONText.render(text, pretty: false) }
 
-  mutating func removeAll() {
+  package mutating func removeAll() {
     count = 0
     needsComma = false
     if capacity > Self.retainedMax { reallocate(Self.initialCapacity) }
@@ -31,20 +33,20 @@ struct JSONBuffer: ~Copyable {
   // MARK: Structure
 
   /// Opens an object or array with `bracket`.
-  @inline(__always) mutating func open(_ bracket: Unicode.Scalar) {
+  @inline(__always) package mutating func open(_ bracket: Unicode.Scalar) {
     begin(reserving: 1)
     put(bracket)
     needsComma = false
   }
 
-  @inline(__always) mutating func close(_ bracket: Unicode.Scalar) {
+  @inline(__always) package mutating func close(_ bracket: Unicode.Scalar) {
     reserve(1)
     put(bracket)
     needsComma = true
   }
 
   /// `name` must need no escaping.
-  @inline(__always) mutating func key(_ name: StaticString) {
+  @inline(__always) package mutating func key(_ name: StaticString) {
     word(name)
     reserve(1)
     put(":")
@@ -76,9 +78,9 @@ struct JSONBuffer: ~Copyable {
   }
 
   /// Through the general encoder, for values that are rare.
-  mutating func encode(_ value: some Encodable) { literal(encoded: JSONText.render(value, pretty: false)) }
+  package mutating func encode(_ value: some Encodable) { literal(encoded: JSONText.render(value, pretty: false)) }
 
-  mutating func string(_ text: String?) {
+  package mutating func string(_ text: String?) {
     guard var text else { return literal("null") }
     let isWritten: Bool = text.withUTF8 { bytes in
       guard bytes.allSatisfy({ $0 &- 0x20 < 0x5f && $0 != 0x22 && $0 != 0x5c }) else { return false }
@@ -95,7 +97,7 @@ struct JSONBuffer: ~Copyable {
     if value { literal("true") } else { literal("false") }
   }
 
-  mutating func number(_ value: UInt64?) {
+  package mutating func number(_ value: UInt64?) {
     guard let value else { return literal("null") }
     begin(reserving: 20)
     put(digitsOf: value, decimals: 0)

@@ -93,6 +93,7 @@ extension NetworkTests {
           "/v1/validators/refusal?action=150100000000000000&signer=\(devnet.account("alice"))"
         ),
         ("/v1/events", "/v1/events"), ("/v1/events", "/v1/events?types=trade&from=1"),
+        ("/v1/events", "/v1/events?tradesOf=all"),
         ("/v1/reliability", "/v1/reliability"), ("/v1/reliability", "/v1/reliability?target=750&window=24h"),
         ("/v1/instruments/{name}", "/v1/instruments/\(future.name)"),
         ("/v1/instruments/{name}", "/v1/instruments/\(future.name)?proof=true"),
@@ -157,6 +158,7 @@ extension NetworkTests {
         ("/v1/stream", "/v1/stream?topics=weather", 400), ("/v1/stream", "/v1/stream?consistency=linearizable", 400),
         ("/v1/reliability", "/v1/reliability?target=0", 400),
         ("/v1/events", "/v1/events?types=weather", 400), ("/v1/events", "/v1/events?from=0", 410),
+        ("/v1/events", "/v1/events?tradesOf=alice", 400), ("/v1/events", "/v1/events?tradesOf=all&types=gain", 400),
         ("/v1/events", "/v1/events?account=alice", 400), ("/v1/events", "/v1/events?from=5&to=2", 400),
       ] { #expect(expect(path, target, is: status).isError) }
     }

@@ -866,6 +866,8 @@ class LedgerEvent(Model):
     trade: int | None = None
     order: int | None = None
     role: str | None = None
+    maker_order: int | None = None
+    maker_fee: Decimal | None = None
     detail: str | None = None
     outage_add_on: OutageAddOnEvent | None = None
     market_change: MarketChange | None = None
