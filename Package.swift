@@ -217,9 +217,12 @@ area("Tools") {
 area("CLI") {
   // Parsing, exit codes, signing and sending, and the options and views that commands share
   module("CommandKit", uses: ["ArgumentParser", "Node", "ServiceRuntime", "Shards", "UnixSignals"], .unoptimised)
+  // The rows of exports as CSV and JSON, of which a command may write millions
+  module("Exports", uses: ["Server"])
   let shared = ["CommandKit", "Maintenance", "Server"]
   // Orders, accounts, keys, queries, swaps, links, shards, private books and the vault
-  module("TraderCommands", uses: shared + ["BookWallet", "InterchainServices", "VaultServices"], .unoptimised)
+  module(
+    "TraderCommands", uses: shared + ["BookWallet", "Exports", "InterchainServices", "VaultServices"], .unoptimised)
   // Nodes, validators, risk, maintenance, devnets and benchmarks
   module("OperatorCommands", uses: shared + ["Benchmarks", "Feeder", "Reports", "VaultServices"], .unoptimised)
   // The entry point and the manual pages

@@ -5,6 +5,7 @@ import ArgumentParser
 import Clearing
 import Client
 import CommandKit
+import Exports
 import Platform
 import Primitives
 import Server
@@ -26,30 +27,8 @@ struct ExportCommand: AsyncParsableCommand {
     @OptionGroup var options: ExportOptions
     func run() async throws {
       let account = try options.accountID
-      // Both sides of a trade follow each other.
-      var taker: EventDocument?
-      try await options.run("trades", types: ["trade"], account: nil, Self.columns) { event in
-        guard event.role == "maker", let first = taker else {
-          taker = event
-          return nil
-        }
-        taker = nil
-        return account == nil || [first.account, event.account].contains(account) ? (first, event) : nil
-      }
-    }
-
-    private static var columns: [ExportColumn<(taker: EventDocument, maker: EventDocument)>] {
-      func sells(_ side: EventDocument) -> Bool { side.quantity?.hasPrefix("-") == true }
-      return [
-        .number("height") { $0.taker.height }, .text("time") { $0.taker.time },
-        .number("sequence") { $0.taker.sequence }, .number("trade") { $0.taker.trade },
-        .text("instrument") { $0.taker.instrument }, .text("price") { $0.taker.price },
-        .text("quantity") { sells($0.taker) ? $0.taker.oppositeQuantity : $0.taker.quantity },
-        .text("takerSide") { sells($0.taker) ? "sell" : "buy" },
-        .text("taker") { $0.taker.account }, .text("maker") { $0.maker.account },
-        .text("takerOrder") { $0.taker.order }, .text("makerOrder") { $0.maker.order },
-        .text("takerFee") { $0.taker.fee }, .text("makerFee") { $0.maker.fee }, .text("combo") { $0.taker.detail },
-      ]
+      let filter = RequestPath("events").with("types", "trade").with("tradesOf", account ?? "all")
+      try await options.run("trades", filter, EventColumns.trades) { JoinedTrades.rows(in: $0, of: account) }
     }
   }
 
@@ -59,12 +38,7 @@ struct ExportCommand: AsyncParsableCommand {
       discussion: "The quantity is the position that was settled, negative for a short one.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns: [ExportColumn<EventDocument>] = [
-        .number("height", \.height), .text("time", \.time), .number("sequence", \.sequence),
-        .text("instrument", \.instrument), .text("price", \.price), .text("account", \.account),
-        .text("quantity", \.quantity), .text("amount", \.amount),
-      ]
-      try await options.run("settlements", types: ["settlement"], account: options.accountID, columns) { $0 }
+      try await options.run("settlements", options.events(of: ["settlement"]), EventColumns.settlements)
     }
   }
 
@@ -73,12 +47,7 @@ struct ExportCommand: AsyncParsableCommand {
       commandName: "fees", abstract: "Export the fee for each side of each trade.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns: [ExportColumn<EventDocument>] = [
-        .number("height", \.height), .text("time", \.time), .number("sequence", \.sequence), .number("trade", \.trade),
-        .text("instrument", \.instrument), .text("account", \.account), .text("role", \.role),
-        .text("quantity", \.quantity), .text("fee", \.fee),
-      ]
-      try await options.run("fees", types: ["trade"], account: options.accountID, columns) { $0 }
+      try await options.run("fees", options.events(of: ["trade"]), EventColumns.fees)
     }
   }
 
@@ -88,14 +57,8 @@ struct ExportCommand: AsyncParsableCommand {
       discussion: "The cash and positions that they move are in the account's statement.")
     @OptionGroup var options: ExportOptions
     func run() async throws {
-      let columns: [ExportColumn<EventDocument>] = [
-        .number("height", \.height), .text("time", \.time), .number("sequence", \.sequence), .text("type", \.type),
-        .text("subject", \.interchain?.subject), .number("number", \.interchain?.number),
-        .text("account", \.interchain?.account), .text("amount", \.interchain?.amount),
-        .text("detail", \.interchain?.detail), .text("reason", \.interchain?.reason),
-      ]
       let types = InterchainEvent.Kind.allCases.map { "\($0)" }
-      try await options.run("interchain", types: types, account: options.accountID, columns) { $0 }
+      try await options.run("interchain", options.events(of: types), EventColumns.interchain)
     }
   }
 
@@ -132,7 +95,10 @@ struct ExportCommand: AsyncParsableCommand {
           hint: "check that the node and this program are the same version")
       }
       var rows: [Row] = []
-      let last = try await options.read(types: [], account: account, through: present.height) { rows.append(($0, 0)) }
+      let filter = RequestPath("events").with("account", account)
+      let last = try await options.read(filter, through: present.height) { events in
+        for event in events { rows.append((event, 0)) }
+      }
       for place in rows.indices.reversed() {
         rows[place].balance = balance
         let event = rows[place].event
@@ -140,7 +106,7 @@ struct ExportCommand: AsyncParsableCommand {
         balance = Amount(clamping: Int128(balance) - moved)
       }
       let sheet = ExportSheet("statement", Self.columns, isJSON: options.json.json)
-      for row in rows where row.event.height <= last { sheet.add(row) }
+      sheet.add(rows.filter { $0.event.height <= last })
       sheet.end(through: last)
     }
 
@@ -164,10 +130,6 @@ struct ExportCommand: AsyncParsableCommand {
       text.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
     }
   }
-}
-
-extension EventDocument {
-  fileprivate var oppositeQuantity: String? { quantity.map { $0.hasPrefix("-") ? String($0.dropFirst()) : "-" + $0 } }
 }
 
 struct ExportOptions: ParsableArguments {
@@ -194,22 +156,24 @@ struct ExportOptions: ParsableArguments {
     get throws { try account.map { try KeyLocator(socket: socket.socket).account($0).hex } }
   }
 
-  /// Prints a row for each event of which `row` makes one.
-  func run<Row>(
-    _ name: String, types: [String], account: String?, _ columns: [ExportColumn<Row>], _ row: (EventDocument) -> Row?
+  /// The request for the events of these types, and of the account if one is given.
+  func events(of types: [String]) throws -> RequestPath {
+    RequestPath("events").with("account", try accountID).with("types", types.joined(separator: ","))
+  }
+
+  /// Prints what `rows` makes of each page of the events that `filter` asks for.
+  func run(
+    _ name: String, _ filter: RequestPath, _ columns: [ExportColumn<EventDocument>],
+    _ rows: ([EventDocument]) -> [EventDocument] = { $0 }
   ) async throws {
     let sheet = ExportSheet(name, columns, isJSON: json.json)
-    let last = try await read(types: types, account: account, through: nil) { event in
-      if let row = row(event) { sheet.add(row) }
-    }
+    let last = try await read(filter, through: nil) { sheet.add(rows($0)) }
     sheet.end(through: last)
   }
 
-  /// Every event of what was asked for, and more of them `through` a height, for which it waits. Returns the last height of
-  /// what was asked for.
-  func read(
-    types: [String], account: String?, through end: UInt64?, _ take: (EventDocument) -> Void
-  ) async throws -> UInt64 {
+  /// Every page of the events that were asked for, and more of them `through` a height, for which it waits. Returns the last
+  /// height of what was asked for.
+  func read(_ filter: RequestPath, through end: UInt64?, _ take: ([EventDocument]) -> Void) async throws -> UInt64 {
     let range: ExportRange = try await ExportRange(
       from: self.from, to: self.to, api: socket.api, timeout: timeout.timeout.duration)
     if let last = range.emptyAfter { return last }
@@ -219,9 +183,7 @@ struct ExportOptions: ParsableArguments {
     let deadline = ContinuousClock.now + timeout.timeout.duration
     var next = from
     while true {
-      let path = RequestPath("events").with("from", next.map { String($0) })
-        .with("to", (end ?? to).map { String($0) })
-        .with("account", account).with("types", types.isEmpty ? nil : types.joined(separator: ","))
+      let path = filter.with("from", next.map { String($0) }).with("to", (end ?? to).map { String($0) })
       let page = try await socket.api.read(EventsDocument.self, at: path, timeout: timeout.timeout.duration)
       let head = page.head
       let last = page.to
@@ -230,7 +192,7 @@ struct ExportOptions: ParsableArguments {
           .failed, "the ledger ends at height \(head)",
           hint: "height \(from) does not exist yet; lower --from or try again later")
       }
-      for event in page.events { take(event) }
+      take(page.events)
       if !Terminal.output.isInteractive {
         progress.update("height \(last) of \(min(to ?? .max, head))")
       }

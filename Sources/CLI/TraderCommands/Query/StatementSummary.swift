@@ -3,6 +3,7 @@
 import APIModel
 import ArgumentParser
 import CommandKit
+import Exports
 import Platform
 import Primitives
 
@@ -40,7 +41,7 @@ struct StatementSummary {
     let request = ProfitRequest(account: try options.accountID ?? "", from: from, to: to)
     let profit = try await request.read(from: options.socket.api, timeout: options.timeout.timeout.duration)
     let sheet = ExportSheet("statement", Self.columns, isJSON: options.json.json)
-    for row in Self.rows(of: profit) { sheet.add(row) }
+    sheet.add(Self.rows(of: profit))
     sheet.end()
   }
 

@@ -51,6 +51,7 @@ extension NetworkTests {
       #expect(trade["instrument"] == future.name && trade["takerSide"] == "buy" && trade["quantity"] == "0.020")
       #expect(trade["taker"] == devnet.account("bob") && trade["maker"] == devnet.account("alice"))
       #expect(trade["price"].flatMap { Decimal(string: $0) } == Decimal(future.mark), trades.summary)
+      #expect(rows(export("trades", ["--account", devnet.account("alice")])).contains(trade), "the maker has it too")
       #expect(rows(export("trades", ["--account", devnet.account("maker1")])).isEmpty)
       #expect(export("trades", node: 3).output == export("trades").output, "every node says the same")
 
