@@ -120,7 +120,7 @@ class CcxtMarketTests(TwoTraders):
         trades = [order["trades"][0]["id"] for order in orders]
         times = [trade["timestamp"] for trade in self.taker.fetch_trades(symbol)]
         # Small pages make these few rows a history that is longer than a page.
-        with patch("novation.ccxt._paging.PAGE_ROWS", 2), patch("novation.ccxt._account_data._PAGE_BLOCKS", 40):
+        with patch("novation.ccxt._paging.PAGE_ROWS", 2), patch("novation.ccxt._event_pages._FIRST_WINDOW_BLOCKS", 2):
             for fetch, rows in (
                 (self.taker.fetch_trades, trades),
                 (self.taker.fetch_my_trades, trades),

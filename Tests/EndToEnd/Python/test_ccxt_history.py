@@ -40,7 +40,7 @@ class CcxtHistoryTests(TwoTraders):
                 for since in (None, self.taker.milliseconds() - DAY):
                     self.assertEqual([len(fetch(symbol, since, None, paging)) for paging in pagings], [2, 5, 4])
 
-    def test_own_trades_and_the_ledger_reach_back_across_a_quiet_day_and_read_it_only_once(self) -> None:
+    def test_own_trades_and_the_ledger_reach_back_across_a_quiet_day(self) -> None:
         symbol, price = self.contract("-4050-P")
         self.offer(symbol, 1, price)
         taken = self.take(symbol, 1)
@@ -53,17 +53,15 @@ class CcxtHistoryTests(TwoTraders):
         exchange = Validated(Novation(self.settings("maker2", proxy.url)))
         self.addCleanup(exchange.close)
         self.enterContext(patch("novation.ccxt._ledger_search._RECENT_DAYS", 0))
-        self.enterContext(patch("novation.ccxt._account_data._PAGE_BLOCKS", 2))
-        quiet = (taken["info"]["height"] + 3) // 2 * 2
-        for is_first in (True, False):
-            pages.clear()
-            self.assertEqual(ids(exchange.fetch_my_trades(symbol)), ids(taken["trades"]))
-            self.assertEqual(quiet in [page["from"] for page in pages], is_first)
+        self.enterContext(patch("novation.ccxt._event_pages._FIRST_WINDOW_BLOCKS", 2))
+        traded = taken["info"]["height"]
+        self.assertEqual(ids(exchange.fetch_my_trades(symbol)), ids(taken["trades"]))
+        self.assertEqual(sum(page["from"] <= traded <= page["to"] for page in pages), 1)
         self.assertEqual(exchange.fetch_ledger()[-1]["referenceId"], taken["trades"][0]["id"])
         # The index knows that the account has never held this contract, so no old block is read for it.
         pages.clear()
         self.assertEqual(exchange.fetch_my_trades("ETH/USD:USD-260422-5250-P"), [])
-        self.assertNotIn(quiet, [page["from"] for page in pages])
+        self.assertFalse(any(page["from"] <= traded <= page["to"] for page in pages))
 
     def test_a_fetched_order_has_its_trades(self) -> None:
         symbol, price = self.contract("-4200-P")

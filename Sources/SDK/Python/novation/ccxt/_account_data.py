@@ -21,8 +21,6 @@ from ._symbols import order_instrument_of
 
 OPEN_STATES: tuple[str, ...] = ("open", "waiting")
 _CANCELED_STATES: tuple[str, ...] = ("cancelled", "expired", "rejected")
-# The most blocks that a node searches for one page of events.
-_PAGE_BLOCKS: int = 2000
 # `fetch_order` is polled, so it reads at most this many pages for an order's trades.
 _ORDER_PAGES_MAX: int = 25
 
@@ -139,12 +137,12 @@ class AccountData(Shared):
             return True
 
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
-            trades = await self._ledger.rows(Search(LEDGER_TYPES, read, ("trades", name, wanted)), period, may_exist)
+            trades = await self._ledger.rows(Search(LEDGER_TYPES, read), period, may_exist)
         return list(map(self._structures.own_trade, trades))
 
     @property
     def _ledger(self) -> LedgerSearch:
-        return LedgerSearch(self._client, self._history, self._connection.account, _PAGE_BLOCKS, self._findings)
+        return LedgerSearch(self._client, self._history, self._connection.account, self._known_trades)
 
     def _reference(self, order: object, given: Mapping[str, Any]) -> tuple[int | None, int | None]:
         """The ID or the client ID by which a call names its order."""

@@ -1,27 +1,34 @@
 """Finds an account's trades and payments in a node's ledger.
 
-The ledger has no index by account, so the node reads every block that is asked for. A search therefore ends as soon
-as it has its answer, and what it has found out about final blocks is not asked again.
+The node reads only the blocks that have events of the account. A busy account has many, so a search ends as soon as
+it has its answer.
 """
 
+import sys
 import time
 from collections import OrderedDict
-from collections.abc import Awaitable, Callable, Hashable, Iterable, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 from typing import Any, Generic, Protocol, TypeVar
 
 from .._calls import finished
 from .._errors import ReadError, malformed_as
 from .._marks import is_combo
-from ..models import AccountOrder, LedgerEvent
+from ..models import AccountOrder, LedgerEvent, LedgerEvents
 from ._connection import AnyClient
+from ._event_pages import NewestFirst, windows
 from ._own_trades import OwnTrade, OwnTrades
 from ._paging import Period, moment_of
 
 # A call without `since` covers this many days. It goes further back only while it has found nothing.
 _RECENT_DAYS: int = 1
 _REMEMBERED_ORDERS_MAX: int = 1000
+_ALL_TIME: Period = Period(None, None, sys.maxsize)
+
+# The trades that earlier searches have found, by the chain's ID and the order's.
+KnownTrades = OrderedDict[tuple[str, int], list[OwnTrade]]
 
 
 class Timed(Protocol):
@@ -34,19 +41,14 @@ T = TypeVar("T", bound=Timed)
 
 @dataclass(frozen=True)
 class Search(Generic[T]):
-    """`read` makes rows of the events of whole blocks. Searches with the same `subject` find the same rows."""
+    """`read` makes rows of the events of whole blocks."""
 
     types: Sequence[str] | None
     read: Callable[[list[LedgerEvent]], list[T]]
-    subject: Hashable | None
 
-
-@dataclass
-class Findings:
-    """What earlier searches of an exchange have learnt. Each key starts with the chain's ID."""
-
-    empty_pages: set[Hashable] = field(default_factory=set)
-    order_trades: OrderedDict[tuple[str, int], list[OwnTrade]] = field(default_factory=OrderedDict)
+    def rows(self, events: list[LedgerEvent], period: Period) -> list[T]:
+        with malformed_as(ReadError, "the page of events"):
+            return [row for row in self.read(events) if period.holds(row.time)]
 
 
 @dataclass(frozen=True)
@@ -56,8 +58,7 @@ class LedgerSearch:
     client: AnyClient
     history: Callable[..., Awaitable[Any]]
     account: str
-    page_blocks: int
-    findings: Findings
+    known_trades: KnownTrades
 
     async def rows(
         self, search: Search[T], period: Period, may_exist: Callable[[], Awaitable[bool]] | None = None
@@ -68,35 +69,28 @@ class LedgerSearch:
         last = await self._last_height(period)
         if period.since is not None:
             first = await self._height_at(period.since)
-            return await self.rows_in(search, period, [] if first is None else self.pages(range(first, last + 1)))
+            return await self.rows_in(search, period, [] if first is None else [range(first, last + 1)])
         now = time.time_ns() // 10**6
         end = now if period.until is None else min(now, period.until)
-        recent = await self._height_at(max(0, end - _RECENT_DAYS * 86_400_000)) or last
-        pages = self.pages(range(await self.first_height(), last + 1))
-        rows = await self.rows_in(search, period, [page for page in pages if page.stop > recent])
-        older = [page for page in pages if page.stop <= recent]
+        start = await self.history(self.client.height_at, moment_of(max(0, end - _RECENT_DAYS * 86_400_000)))
+        recent = min(start.found or last + 1, last + 1)
+        rows = await self.rows_in(search, period, windows(range(recent, last + 1)))
+        older = range(start.first, recent)
         enough = period.limit if period.is_paginated else 1
         if len(rows) >= enough or not older or (may_exist and not await may_exist()):
             return rows
-        for page in reversed(older):
-            try:
-                rows = await self.rows_in(search, period, [page]) + rows
-            except ReadError as error:
-                if error.code not in ("pruned", "noEvents"):
-                    raise
-                break
-            if len(rows) >= enough:
-                break
-        return period.cut(rows)
+        return period.cut(await self._newest(search, period, windows(older), enough - len(rows)) + rows)
 
-    async def rows_in(self, search: Search[T], period: Period, pages: Sequence[range]) -> list[T]:
-        """The period's rows in these pages, which ascend."""
+    async def rows_in(self, search: Search[T], period: Period, ranges: list[range]) -> list[T]:
+        """The period's rows in these ranges of blocks, which ascend."""
+        if period.since is None:
+            return period.cut(await self._newest(search, period, ranges, period.limit))
         rows: list[T] = []
-        for page in reversed(pages) if period.since is None else pages:
-            found = [row for row in await self._read(search, page) if period.holds(row.time)]
-            rows = found + rows if period.since is None else rows + found
-            if len(rows) >= period.limit:
-                break
+        for heights in ranges:
+            while heights and len(rows) < period.limit:
+                page = await self._page(search.types, heights)
+                rows += search.rows(page.events, period)
+                heights = range(page.next or heights.stop, heights.stop)
         return period.cut(rows)
 
     async def trades_of(self, order: AccountOrder, pages_max: int | None = None) -> list[OwnTrade] | None:
@@ -111,29 +105,25 @@ class LedgerSearch:
 
         if not order.filled:
             return []
-        key, search = (self.client.chain_id, order.id), Search(["trade"], read, None)
-        trades = {trade.id: trade for trade in self.findings.order_trades.get(key, ()) if trade.time <= order.time}
+        key, search = (self.client.chain_id, order.id), Search(["trade"], read)
+        trades = {trade.id: trade for trade in self.known_trades.get(key, ()) if trade.time <= order.time}
         if is_complete():
             return list(trades.values())
         first = (await self.history(self.client.height_at, order.placed)).found or order.height
         # Most orders trade in the block of their last change, so that block is read alone at first.
-        pages = [*self.pages(range(first, order.height)), range(order.height, order.height + 1)]
-        for count, page in enumerate(reversed(pages if first <= order.height else [])):
-            if count == pages_max:
+        ranges = [*windows(range(first, order.height)), range(order.height, order.height + 1)]
+        pages = 0
+        async for events in NewestFirst(partial(self._page, search.types), ranges if first <= order.height else []):
+            if pages == pages_max:
                 return None
-            trades |= {trade.id: trade for trade in await self._read(search, page)}
+            pages += 1
+            trades |= {trade.id: trade for trade in search.rows(events, _ALL_TIME)}
             if is_complete():
                 break
-        found = self.findings.order_trades[key] = sorted(trades.values(), key=lambda trade: int(trade.id))
-        if len(self.findings.order_trades) > _REMEMBERED_ORDERS_MAX:
-            self.findings.order_trades.popitem(last=False)
+        found = self.known_trades[key] = sorted(trades.values(), key=lambda trade: int(trade.id))
+        if len(self.known_trades) > _REMEMBERED_ORDERS_MAX:
+            self.known_trades.popitem(last=False)
         return list(found)
-
-    def pages(self, heights: range) -> list[range]:
-        """They begin at multiples of their size, so that different calls meet the same ones."""
-        size = self.page_blocks
-        starts: Iterable[int] = range(heights.start // size * size, heights.stop, size) if heights else ()
-        return [range(max(start, heights.start), min(start + size, heights.stop)) for start in starts]
 
     async def first_height(self) -> int:
         """That of the oldest block whose events the node has. A page without blocks says so at no cost."""
@@ -149,21 +139,26 @@ class LedgerSearch:
         found: int | None = (await self.history(self.client.height_at, moment_of(timestamp))).found
         return found
 
-    async def _read(self, search: Search[T], heights: range) -> list[T]:
-        key = (self.client.chain_id, self.account, search.subject, heights)
-        if key in self.findings.empty_pages:
-            return []
-        events: list[LedgerEvent] = []
-        start: int | None = heights.start
-        head = 0
-        while start is not None:
-            page = await self.history(
-                self.client.events, from_=start, to=heights[-1], account=self.account, types=search.types
-            )
-            events += page.events
-            start, head = page.next, page.head
-        with malformed_as(ReadError, "the page of events"):
-            rows = search.read(events)
-        if not rows and search.subject is not None and len(heights) == self.page_blocks and head >= heights[-1]:
-            self.findings.empty_pages.add(key)
+    async def _newest(self, search: Search[T], period: Period, ranges: list[range], enough: int) -> list[T]:
+        """The period's rows in the newest pages, oldest first. It reads on until it has `enough` of them."""
+        rows: list[T] = []
+        async for events in NewestFirst(partial(self._page, search.types), ranges):
+            rows = search.rows(events, period) + rows
+            if len(rows) >= enough:
+                break
         return rows
+
+    async def _page(self, types: Sequence[str] | None, heights: range) -> LedgerEvents:
+        """The first page of these blocks."""
+        read = partial(self.history, self.client.events, to=heights[-1], account=self.account, types=types)
+        try:
+            page: LedgerEvents = await read(from_=heights.start)
+        except ReadError as error:
+            if error.code != "pruned":
+                raise
+            # The node has pruned since it was asked for its first block. Without a start, it gives what it has kept.
+            page = await read()
+        with malformed_as(ReadError, "the page of events"):
+            if page.next is not None and page.next not in heights[1:]:
+                raise ValueError("its next page is not among the blocks that were asked for")
+        return page

@@ -1,5 +1,6 @@
 """What all unified methods build on. Each is written once for both classes, as `_calls` describes."""
 
+from collections import OrderedDict
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from decimal import Decimal
@@ -10,7 +11,7 @@ from .._errors import InvalidInput, ReadError
 from ._client_ids import ClientIds
 from ._connection import AnyClient, Connection
 from ._errors import as_ccxt_errors
-from ._ledger_search import Findings
+from ._ledger_search import KnownTrades
 from ._library import Structure, ccxt
 from ._structures import Structures
 from ._symbols import expiry_in, is_swap, name_of, names_of, symbol_of, underlying_of
@@ -32,7 +33,7 @@ class Shared:
         self._client_ids: ClientIds = ClientIds(self)
         self._structures: Structures = Structures(self, self._client_ids)
         self._unsettled: UnsettledOrders = UnsettledOrders()
-        self._findings: Findings = Findings()
+        self._known_trades: KnownTrades = OrderedDict()
         # By underlying, the index that was last read.
         self._indices: dict[str, Decimal] = {}
         # The `Connection.network` that the markets came from.

@@ -14,6 +14,8 @@ from ._symbols import expiry_in, future_of, is_swap, underlying_of
 
 # The payoffs of a large expiry are booked over several blocks, each with at least this many (SETTLE-2).
 _PAYOFFS_PER_BLOCK_MIN: int = 64
+# This many more blocks allow for other expiries whose payoffs are booked at the same time.
+_SPARE_BLOCKS: int = 2000
 
 
 class Statements(AccountData):
@@ -26,7 +28,7 @@ class Statements(AccountData):
         if code not in (None, CURRENCY):
             raise ccxt.BadRequest(f"novation accounts hold only {CURRENCY}, not {code!r}")
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
-            payments = await self._ledger.rows(Search(None, payments_in, "payments"), period)
+            payments = await self._ledger.rows(Search(None, payments_in), period)
         return list(map(self._structures.ledger_entry, payments))
 
     @operation
@@ -60,9 +62,8 @@ class Statements(AccountData):
 
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
             held = [instrument for instrument in await self._ever_held() if is_wanted(instrument)]
-        pages = await self._settlement_pages(held)
-        search = Search(["settlement"], read, ("settlements", name, wanted))
-        return list(map(self._structures.own_settlement, await self._ledger.rows_in(search, period, pages)))
+        rows = await self._ledger.rows_in(Search(["settlement"], read), period, await self._settlement_blocks(held))
+        return list(map(self._structures.own_settlement, rows))
 
     async def _settlements(self, name: str) -> list[Settlement]:
         """All of them. The node selects a period by expiry, and ccxt by the time of the settlement."""
@@ -75,17 +76,18 @@ class Statements(AccountData):
             if not (cursor := page.next):
                 return rows
 
-    async def _settlement_pages(self, names: list[str]) -> list[range]:
-        """The pages of the ledger in which these contracts were settled. No other block has to be read."""
-        ledger, expiries = self._ledger, {(underlying_of(name), expiry_in(name)) for name in names}
+    async def _settlement_blocks(self, names: list[str]) -> list[range]:
+        """Where these contracts were settled, ascending. This spares a busy account the blocks of all its trades."""
+        expiries = {(underlying_of(name), expiry_in(name)) for name in names}
         # An underlying's list has only the dated expiries, and not the endings of its perpetual.
         rows = [row for name in filter(is_swap, names) for row in await self._settlements(name)]
         for underlying in {underlying for underlying, _ in expiries}:
             rows += [row for row in await self._settlements(underlying) if (underlying, row.expiry) in expiries]
-        numbers: set[int] = set()
-        for row in rows:
-            # One more page allows for other expiries whose payoffs are booked in the same blocks.
-            end = row.height + row.positions // _PAYOFFS_PER_BLOCK_MIN + ledger.page_blocks
-            numbers.update(range(row.height // ledger.page_blocks, end // ledger.page_blocks + 1))
-        kept = ledger.pages(range(await ledger.first_height(), (await self._account()).height + 1))
-        return [page for page in kept if page.start // ledger.page_blocks in numbers]
+        ranges: list[range] = []
+        unread, last = await self._ledger.first_height(), (await self._account()).height
+        for row in sorted(rows, key=lambda row: row.height):
+            end = min(last, row.height + row.positions // _PAYOFFS_PER_BLOCK_MIN + _SPARE_BLOCKS)
+            if heights := range(max(unread, row.height), end + 1):
+                ranges.append(heights)
+                unread = heights.stop
+        return ranges
