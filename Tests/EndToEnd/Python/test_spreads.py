@@ -107,7 +107,7 @@ class SpreadTests(unittest.TestCase):
             ({"taker": self.maker.account}, "maker's own account"),
             ({"price": "3500.0001"}, "multiple of 0.001"),
             ({"quantity": 100_001}, "at most 100,000 contracts"),
-            ({"quantity": "0.001"}, "not a multiple of its lot"),
+            ({"legs": "ETH-24JUN26-3500-C", "quantity": "0.001"}, "not a multiple of its lot"),
             ({"legs": "ETH-23JUN26"}, "ETH-23JUN26 is not listed"),
         ]
         for change, says in changes:

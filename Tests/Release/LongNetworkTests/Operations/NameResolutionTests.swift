@@ -46,7 +46,11 @@ extension NetworkTests {
       let report: String = "the name servers in /etc/resolv.conf did not answer"
       #expect(Moment.wait { devnet.log(0).contains(report) }, devnet.logs())
       let lines: [Substring] = devnet.log(0).split(separator: "\n").filter { $0.contains(report) }
-      #expect(lines.count == 1 && lines.allSatisfy { $0.contains("hung.test") }, devnet.logs())
+      // The dial says it once. If the outage lasts, the node's health warning repeats it once.
+      let dials: Int = lines.count { $0.contains("cannot connect to peer") }
+      let warnings: Int = lines.count { $0.contains("peers: cannot reach") }
+      #expect(dials == 1 && warnings <= 1 && lines.count == dials + warnings, devnet.logs())
+      #expect(lines.allSatisfy { $0.contains("hung.test") }, devnet.logs())
       for node in 0..<3 { #expect(network.stop(node), devnet.logs()) }
     }
 
