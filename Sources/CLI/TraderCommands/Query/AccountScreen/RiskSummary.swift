@@ -105,10 +105,10 @@ struct RiskSummary {
     return table(of: 0..<last, rows).lines() + table(of: last..<last + 1, rows).lines()
   }
 
-  /// Each row has a title, and then a cell for every level.
+  /// Each row has a title, and then a cell for each level. A row can be shorter, because its levels are a node's word.
   private func table(of levels: Range<Int>, _ rows: [[Cell]]) -> CompactTable {
     let columns = risk.levels[levels].map { TextTable.Column($0.level.rawValue.uppercased(), .right) }
-    let cells = rows.map { row in [row[0]] + levels.map { row[$0 + 1] } }
+    let cells = rows.map { row in Array(row.prefix(1) + row.dropFirst(1 + levels.lowerBound).prefix(levels.count)) }
     return CompactTable([TextTable.Column("MARGIN")] + columns, cells, style)
   }
 
