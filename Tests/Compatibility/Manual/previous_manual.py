@@ -77,7 +77,7 @@ def run_tests(program: str, runners: list[str], mirror: Path) -> int:
     require_swift_tests(program, swift_tests)
     scripts = [python_command(runner) for runner in runners if runner not in swift_tests]
     selection = "|".join(re.escape(name) for name in [*(f"/{name}" for name in swift_tests), *scripts])
-    # The release tier counts this script as one suite, and more would overload the feeders of its networks.
+    # The release tier counts this script as one suite, so it runs only one at a time.
     command = ["deploy/dev/run-tests.py", program, "--suites", "1", "--filter", selection]
     command += [f"--network-script={script}" for script in scripts]
     command += ["--expected-skips", "Tests/expected-skips.txt"]
