@@ -246,7 +246,7 @@ testFolder("Lab") {
   // A proxy that delays or breaks the loopback links between validators
   module("PeerProxy", uses: ["CPoll", "Primitives"])
   // Attacks, frauds and special benchmarks on real processes
-  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "DealtCoins"])
+  module("Experiments", uses: ["Benchmarks", "BlockSimulator", "BookWallet", "DealtCoins", "NovationClient"])
   // Simulations, special benchmarks, and frauds on a devnet
   module("LabCommands", uses: ["Experiments", "OperatorCommands", "Topologies"], .unoptimised)
   // The laboratory's entry point

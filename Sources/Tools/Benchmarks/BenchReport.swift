@@ -141,7 +141,7 @@ extension BenchReport.Load {
   }
 
   /// Three narrow tables: speed, processor use, and what became of the requests. A pipe gets them as one.
-  public static func render(_ loads: [BenchReport.Load], style: Style) -> String {
+  static func render(_ loads: [BenchReport.Load], style: Style) -> String {
     func count(_ value: Int, _ colour: Style.Colour? = nil) -> TextTable.Cell {
       TextTable.Cell(HumanText.count(Int64(value)), value > 0 ? colour : nil)
     }

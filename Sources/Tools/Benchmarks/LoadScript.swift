@@ -29,13 +29,6 @@ package struct LoadScript: Sendable {
 
   package mutating func add(get target: String) { add(head: "GET \(target) HTTP/1.1\r\nHost: novation\r\n\r\n") }
 
-  package mutating func add(post target: String, json: String) {
-    let head: String =
-      "POST \(target) HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
-      + "Content-Length: \(json.utf8.count)\r\n\r\n"
-    add(head: head, body: Array(json.utf8))
-  }
-
   private mutating func add(
     head: String, body: [UInt8] = [], hash: Digest = .zero, actions: Int = 0, isSealed: Bool = false
   ) {

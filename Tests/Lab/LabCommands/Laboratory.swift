@@ -19,7 +19,7 @@ struct BenchCommand: AsyncParsableCommand {
     commandName: "bench", abstract: "Measure faults, features and primitives. `novation bench` has the plain loads.",
     subcommands: [
       Venue.self, Link.self, Shard.self, Private.self, Kill.self, Siege.self, Signatures.self, Stress.self,
-      Holders.self, Etcd.self,
+      Holders.self, Library.self,
     ])
 }
 

@@ -1,4 +1,4 @@
-// `novation-lab bench signatures`, `stress`, `holders` and `etcd`: measurements that need no Novation network.
+// `novation-lab bench signatures`, `stress` and `holders`: measurements that need no Novation network.
 
 import ArgumentParser
 import Benchmarks
@@ -49,21 +49,6 @@ extension BenchCommand {
 
     func run() async throws {
       try await output.show { try HoldersBench(accounts: accounts, rounds: rounds, seed: seed, progress: $0) }
-    }
-  }
-
-  struct Etcd: AsyncParsableCommand {
-    static let configuration: CommandConfiguration = CommandConfiguration(
-      abstract: "Write to a test etcd with the same load generator, for comparison.")
-    @Option(name: .customLong("port"), help: "Client port of a member on 127.0.0.1; repeat for more members.")
-    var ports: [Int]
-    @OptionGroup var load: LoadOptions
-    @OptionGroup var output: BenchOutput
-
-    func validate() throws { for port in ports { try require("--port", port, in: 1...65_535) } }
-
-    func run() async throws {
-      try await output.show { try await EtcdBench.measure(ports: ports, load.options(for: nil), progress: $0) }
     }
   }
 }
