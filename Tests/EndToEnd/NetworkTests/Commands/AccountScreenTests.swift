@@ -99,6 +99,12 @@ extension NetworkTests {
       #expect(try draw(counts, columns: 160, rows: 50).count <= 50)
     }
 
+    @Test(arguments: [40, 160]) func fewerLevelsAfterAnExpiryDoNotCrash(columns: Int) throws {
+      let text = SampleRisk(expiry: .harmless).text.replacing(/,\{"level":"stop","amount":"25042[^}]*\}/, with: "")
+      let screen = try draw(text, columns: columns, rows: 50).joined(separator: "\n")
+      #expect(screen.contains("75,125.00") && !screen.contains("25,042.00"), "\(screen)")
+    }
+
     @Test func aTinyTerminalDoesNotCrash() throws {
       #expect(try draw(SampleRisk().text, columns: 1, rows: 1).count == 1)
     }
