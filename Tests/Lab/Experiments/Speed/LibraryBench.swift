@@ -38,12 +38,12 @@ package struct LibraryBench: BenchResult, Sendable {
   /// The time of each call, in the order of the calls. Connecting is not included.
   package let milliseconds: [Double]
 
-  /// Repeats the call until it has been made `calls` times, or the calls have taken `seconds` together.
-  package init(_ request: Request, socket: String, keyFile: String, calls: Int, seconds: Double) async throws {
+  /// Connects, and makes the call `calls` times.
+  package init(_ request: Request, socket: String, keyFile: String, calls: Int) async throws {
     let node = try await NodeClient(.socket(socket), timeout: .seconds(300))
     let trader = try Trader(node, key: TradingKey(file: keyFile))
     var times: [Double] = []
-    while times.count < calls, times.reduce(0, +) < 1_000 * seconds {
+    for _ in 0..<calls {
       if !request.preparation.isEmpty { try await trader.submit(request.preparation) }
       let began = Clock.monotonic
       try await Self.perform(request, on: node, as: trader)

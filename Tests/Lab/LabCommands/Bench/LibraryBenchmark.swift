@@ -19,21 +19,19 @@ extension BenchCommand {
     var actions: [String] = []
     @Option(name: .customLong("prepare"), help: "An action to send before each call, untimed; repeat for more.")
     var preparation: [String] = []
-    @Option(help: "The most calls, from 1 to 10000.") var calls: Int = 6
-    @Option(help: "Stop once the calls have taken this long, from 0.001 to 300.") var seconds: Double = 1
+    @Option(help: "How many calls, from 1 to 10000.") var calls: Int = 6
     @OptionGroup var output: BenchOutput
 
     func validate() throws {
       try require("--since", since, in: 0...4_000_000_000)
       try require("--calls", calls, in: 1...10_000)
-      try require("--seconds", seconds, in: 0.001...300)
     }
 
     func run() async throws {
       try await output.show { _ in
         let request = try LibraryBench.Request(
           call, subject: subject, since: since, actions: actions, preparation: preparation)
-        return try await LibraryBench(request, socket: socket, keyFile: key, calls: calls, seconds: seconds)
+        return try await LibraryBench(request, socket: socket, keyFile: key, calls: calls)
       }
     }
   }
