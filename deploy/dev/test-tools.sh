@@ -36,16 +36,16 @@ unpacked=(
   'promtool promtool/prometheus the alert tests skip'
 )
 # Pinned, so that a linter's new rule fails no old commit.
-python_packages=(PyNaCl==1.6.2 httptools==0.9.0 httpx==0.29.0 embit==0.8.0 ccxt==4.6.0 numpy==2.4.6 scipy==1.17.1)
+python_packages=(PyNaCl==1.6.2 httptools==0.9.0 httpx==0.29.0 socksio==1.0.0 embit==0.8.0 ccxt==4.6.0 numpy==2.4.6 scipy==1.17.1)
 # All that it takes to build and install the Python package, so that its tests need no network.
-wheels=("flit_core==$flit_version" PyNaCl==1.6.2 cffi==2.1.1 pycparser==3.0 httptools==0.9.0
+wheels=("flit_core==$flit_version" PyNaCl==1.6.2 cffi==2.1.1 pycparser==3.0 aiohappyeyeballs==2.7.1 httptools==0.9.0
   httpx==0.29.0 httpcore==1.0.9 h11==0.16.0 anyio==4.16.0 idna==3.18 certifi==2026.10.19.post1 typing_extensions==4.16.0)
 # The same for its extra `ccxt`.
-wheels+=(ccxt==4.6.0 aiohappyeyeballs==2.7.1 aiohttp==3.14.5 aiohttp-fast-zlib==0.3.0 aiosignal==1.4.0 attrs==26.1.0
+wheels+=(ccxt==4.6.0 aiohttp==3.14.5 aiohttp-fast-zlib==0.3.0 aiosignal==1.4.0 attrs==26.1.0
   charset_normalizer==3.4.7 'coincurve==21.0.0;python_version<"3.14"' cryptography==51.0.1 frozenlist==1.8.0
   multidict==6.9.1 propcache==0.5.2 requests==2.34.2 urllib3==2.8.0 uvloop==0.23.0 yarl==1.25.1 zlib-ng==1.1.0)
 # The lowest versions that pyproject.toml allows, where those above are newer.
-lowest_wheels=(PyNaCl==1.5.0 httptools==0.6.4 httpx==0.28.0)
+lowest_wheels=(PyNaCl==1.5.0 aiohappyeyeballs==2.6.1 httptools==0.6.4 httpx==0.28.0)
 if [ "$*" = --lint ]; then
   installed+=('make make no Makefile target runs' 'shellcheck shellcheck the scripts are not linted')
   python_packages+=(mypy==2.5.0 ruff==0.17.8)

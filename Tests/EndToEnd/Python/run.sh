@@ -2,7 +2,7 @@
 # The tests of the Python package. Arguments go to unittest: Tests/EndToEnd/Python/run.sh -v -k sealed
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 
-if [ ! -f .build/python/wheels/pins ] || ! python3 -c 'import httptools, httpx, nacl, importlib.metadata as m; m.version("ccxt")' 2>/dev/null; then
+if [ ! -f .build/python/wheels/pins ] || ! python3 -c 'import httptools, httpx, nacl, socksio, importlib.metadata as m; m.version("ccxt")' 2>/dev/null; then
   echo "skipped: run deploy/dev/test-tools.sh first"
   exit 77
 fi

@@ -5,18 +5,19 @@ import gzip
 import os
 import socket
 import ssl
+import sys
 import tempfile
 import threading
 import time
 import unittest
 from collections.abc import Callable
 from contextlib import suppress
-from importlib.util import find_spec
 from pathlib import Path
 from unittest.mock import patch
 
 from local_network import PATIENCE, run
-from novation import _async_sockets, _endpoint
+from novation import _endpoint
+from novation._async_channel import AsyncChannel
 from novation._async_node import AsyncNode
 from novation._blocking_node import BlockingNode
 from novation._endpoint import Endpoint, Trust
@@ -29,6 +30,14 @@ Script = Callable[[socket.socket], object]
 
 def reply(body: bytes, *headers: bytes) -> bytes:
     return b"\r\n".join((b"HTTP/1.1 200 OK", b"Content-Length: %d" % len(body), *headers, b"", body))
+
+
+class RequestTests(unittest.TestCase):
+    def test_a_node_s_cursor_is_not_kept_after_its_request(self) -> None:
+        cursor = "1" * (1 << 20)
+        references = sys.getrefcount(cursor)
+        Request("/v1/stream", {"after": cursor}, headers={"Last-Event-ID": cursor}).encoded("", {})
+        self.assertEqual(sys.getrefcount(cursor), references)
 
 
 class BlockingTests(unittest.IsolatedAsyncioTestCase):
@@ -145,6 +154,21 @@ class BlockingTests(unittest.IsolatedAsyncioTestCase):
         self.listener.shutdown(socket.SHUT_RDWR)
         self.assertTrue((await self.failure(node)).is_unsent)
 
+    async def test_an_interim_reply_cannot_fill_the_memory_with_a_body(self) -> None:
+        # The server keeps the connection open, so only the client can end the request.
+        self.serve(self.answering(b"HTTP/1.1 199 X\r\nContent-Length: 99999999999\r\n\r\nendless", b""))
+        failure = await self.failure(self.node())
+        self.assertIn("not valid HTTP", failure.message)
+        self.assertFalse(failure.is_unsent)
+
+    async def test_a_late_reply_is_not_taken_for_the_next(self) -> None:
+        # The first connection answers as soon as anything follows its second request, be it only the end.
+        self.serve(self.answering(reply(b"first"), b"", reply(b"late")), self.answering(reply(b"second")))
+        node = self.node()
+        await node.fetch(ORDER, PATIENCE)
+        await self.failure(node, seconds=0.05)
+        self.assertEqual(await node.fetch(ORDER, PATIENCE), b"second")
+
     async def test_a_surplus_reply_is_not_taken_for_the_next(self) -> None:
         self.serve(self.answering(reply(b"first") + reply(b"surplus"), b""), self.answering(reply(b"second")))
         node = self.node()
@@ -156,13 +180,6 @@ class BlockingTests(unittest.IsolatedAsyncioTestCase):
         self.assertTrue((await self.failure(node, Request("/", headers={"Last-Event-ID": "1\r\nA: b"}))).is_unsent)
         await node.fetch(Request("/a b\r\n", {"since": "10:00 +01"}), PATIENCE)
         self.assertTrue(self.requests[0].startswith(b"GET /below/a%20b%0D%0A?since=10%3A00%20%2B01 HTTP/1.1\r\n"))
-
-    async def test_a_load_balancer_gets_its_cookie_back(self) -> None:
-        self.serve(self.answering(reply(b"", b"Set-Cookie: node=2; Path=/"), reply(b"")))
-        node = self.node()
-        for _ in range(2):
-            await node.fetch(ORDER, PATIENCE)
-        self.assertIn(b"\r\nCookie: node=2\r\n", self.requests[1])
 
     async def test_a_stream_that_is_read_late_loses_nothing(self) -> None:
         long = os.urandom(4 << 20)
@@ -213,7 +230,6 @@ class BlockingTests(unittest.IsolatedAsyncioTestCase):
         node = self.node("https://node.test", certificate, https_proxy=f"https://{self.address}")
         self.assertEqual(await node.fetch(ORDER, PATIENCE), b"through")
 
-    @unittest.skipUnless(find_spec("socksio"), "socksio is not installed")
     async def test_a_socks_proxy_gets_the_password_and_the_node_s_name(self) -> None:
         connected = b"\5\0\0\1" + bytes(6)
         self.serve(self.answering(b"\5\2", b"\1\1"), self.answering(b"\5\2", b"\1\0", connected, reply(b"through")))
@@ -232,10 +248,24 @@ class AsyncTests(BlockingTests):
         self.enterContext(socket.create_connection(hanging.getsockname()))
         refusing = self.enterContext(socket.socket())
         refusing.bind(("127.0.0.1", 0))
-        targets = [(socket.AF_INET, each.getsockname()) for each in (refusing, hanging, self.listener)]
-        self.enterContext(patch.object(_async_sockets, "_resolve", return_value=targets))
+        kind = (socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "")
+        found = [(*kind, each.getsockname()) for each in (refusing, hanging, self.listener)]
+        self.enterContext(patch.object(socket, "getaddrinfo", return_value=found))
         self.serve(self.answering(reply(b"third")))
         self.assertEqual(await self.node().fetch(ORDER, PATIENCE), b"third")
+
+    async def test_what_came_before_the_handshake_is_not_the_node_s_reply(self) -> None:
+        secured, certificate = self.certified(self.answering(reply(b"true")))
+        forging = self.answering(reply(b"forged"))
+        self.serve(lambda connection: [script(connection) for script in (forging, secured)])
+        channel, deadline = AsyncChannel(), time.monotonic() + PATIENCE
+        await channel.connect(self.listener.getsockname(), deadline)
+        await channel.write(b"hello", deadline)
+        while not channel._unread:
+            await asyncio.sleep(0.01)
+        with self.assertRaisesRegex(ConnectionError, "before the TLS handshake"):
+            await channel.start_tls(Trust(True, certificate).context, "node.test", deadline)
+        channel.close()
 
     async def test_a_request_that_finds_the_backlog_full_is_unsent(self) -> None:
         path = str(self.folder / "busy.sock")

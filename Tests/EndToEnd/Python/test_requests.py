@@ -1,8 +1,8 @@
 """How a request reaches a node: its filters, and the environment's proxies."""
 
 import os
+import sys
 import unittest
-from importlib.util import find_spec
 from typing import Any
 from unittest.mock import patch
 
@@ -112,7 +112,9 @@ class ProxyTests(unittest.TestCase):
 
     def test_an_unusable_proxy_is_named_only_if_it_is_needed(self) -> None:
         values = ["socks://u:secret@p.test", "http://u:secret@p.test:x", "http://", "p.test:99999", "p..test", "[::1"]
-        for value in values + ([] if find_spec("socksio") else ["socks5://p.test:1080"]):
+        # Without its package, a SOCKS proxy cannot be used either.
+        self.enterContext(patch.dict(sys.modules, socksio=None))
+        for value in [*values, "socks5://p.test:1080"]:
             for variable in ("ALL_PROXY", "https_proxy"):
                 with self.subTest(value), patch.dict(os.environ, {variable: value}, clear=True):
                     with self.assertRaisesRegex(InvalidInput, f"^{variable} ") as caught:

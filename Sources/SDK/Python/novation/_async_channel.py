@@ -6,7 +6,7 @@ import ssl
 from collections import deque
 from typing import cast
 
-from ._async_sockets import connected_socket
+from ._async_sockets import connect_to_host, connect_to_path
 from ._channel import READ_BYTES_MAX, Address, seconds_until
 
 # With this many reads that nobody has taken, the node has to wait.
@@ -30,13 +30,15 @@ class AsyncChannel(asyncio.BufferedProtocol):
 
     async def connect(self, address: Address, deadline: float) -> None:
         async with asyncio.timeout(seconds_until(deadline)):
-            connection = await connected_socket(address)
             if isinstance(address, str):
-                await self._loop.create_unix_connection(lambda: self, sock=connection)
+                await self._loop.create_unix_connection(lambda: self, sock=await connect_to_path(address))
             else:
-                await self._loop.create_connection(lambda: self, sock=connection)
+                await self._loop.create_connection(lambda: self, sock=await connect_to_host(*address))
 
     async def start_tls(self, context: ssl.SSLContext, host: str, deadline: float) -> None:
+        # Anybody on the way may have written them, and they would pass for the certified node's reply.
+        if self._unread:
+            raise ConnectionError("bytes arrived before the TLS handshake")
         async with asyncio.timeout(seconds_until(deadline)):
             self._transport = await self._loop.start_tls(self._open_transport(), self, context, server_hostname=host)
 

@@ -1,8 +1,10 @@
 """The HTTP/1.1 connections to one node, for blocking and for asyncio programs. Each failure raises `OSError`.
 
 A connection carries one request at a time, and is used again only after a whole reply. Any interruption closes it,
-so a reply is never taken for that of another request. The client of httpx is not used, because it takes several
-times as much processor time for a request as everything else that an order needs.
+so a reply is never taken for that of another request.
+
+No library's client is used. That of httpx takes several times as much processor time as all else that an order needs.
+With that of aiohttp an order costs half as much again as here, and it can neither block nor use a SOCKS proxy.
 """
 
 import time
@@ -13,10 +15,8 @@ from dataclasses import dataclass, field
 from weakref import WeakValueDictionary
 
 from ._channel import Channel
-from ._cookies import Cookies
 from ._endpoint import Endpoint
 from ._reply_parser import ReplyParser
-from ._request import Request
 
 # Well below the time after which servers close an idle connection, which could cross with a request.
 _IDLE_SECONDS_MAX: int = 5
@@ -85,11 +85,7 @@ class Connections:
         self._idle_max: int = idle_max
         self._idle: list[Connection] = []
         self._channels: WeakValueDictionary[int, Channel] = WeakValueDictionary()
-        self._cookies: Cookies = Cookies(endpoint.url)
         self._is_closed: bool = False
-
-    def encode(self, request: Request) -> bytes:
-        return request.encoded(self._endpoint.prefix, self._cookies.added_to(self._endpoint.headers, request.path))
 
     def take_idle(self) -> Connection | None:
         with suppress(IndexError):
@@ -112,16 +108,14 @@ class Connections:
             raise
         return Connection(channel)
 
-    async def exchange(self, connection: Connection, request: Request, data: bytes, deadline: float) -> Reply:
-        """Sends `data`, the encoded request, and waits for the head of its reply."""
+    async def exchange(self, connection: Connection, request: bytes, deadline: float) -> Reply:
+        """Sends the request, and waits for the head of its reply."""
         channel, parser = connection.channel, connection.parser
         try:
             parser.expect_reply()
-            await channel.write(data, deadline)
+            await channel.write(request, deadline)
             while not parser.status:
                 parser.feed(await channel.read(deadline))
-            if parser.cookies:
-                self._cookies.store(request.path, parser.cookies)
             return Reply(connection, self._release)
         except BaseException:
             channel.close()

@@ -43,8 +43,8 @@ class Endpoint:
         if url is None or url.scheme not in ("http", "https") or url.query:
             raise InvalidInput("a node's URL must have the form https://host[:port][/path], or http://")
         # No message may show a password.
-        self.url: httpx.URL = url.copy_with(userinfo=b"")
-        self.name: str = address if self.is_socket else str(self.url)
+        self._url: httpx.URL = url.copy_with(userinfo=b"")
+        self.name: str = address if self.is_socket else str(self._url)
         # What comes before the path of each request, and the headers that each has.
         self.prefix: str = url.raw_path.decode().rstrip("/?")
         self.headers: dict[str, str] = {"Host": url.netloc.decode(), **credentials("Authorization", url)}
@@ -59,15 +59,15 @@ class Endpoint:
         """Makes a new channel ready for requests. The node gets no byte of one, whatever happens here."""
         if self.is_socket:
             return await channel.connect(self.name, deadline)
-        proxy, (host, port) = self._proxy, _host_and_port(self.url)
-        await channel.connect(_host_and_port(proxy or self.url), deadline)
+        proxy, (host, port) = self._proxy, _host_and_port(self._url)
+        await channel.connect(_host_and_port(proxy or self._url), deadline)
         if proxy and proxy.scheme == "https":
             await channel.start_tls(_proxy_context(), proxy.raw_host.decode(), deadline)
         if proxy and proxy.scheme.startswith("socks"):
             await open_socks_tunnel(channel, proxy, host, port, deadline)
-        elif proxy and self.url.scheme == "https":
+        elif proxy and self._url.scheme == "https":
             await open_http_tunnel(channel, proxy, host, port, deadline)
-        if self.url.scheme == "https":
+        if self._url.scheme == "https":
             await channel.start_tls(self._trust.context, host, deadline)
 
 

@@ -70,13 +70,13 @@ class Node(ABC):
             raise Failure("the client is closed", "unreachable", is_temporary=False, is_unsent=True)
         connections, deadline = self._connections(), time.monotonic() + seconds
         try:
-            data = connections.encode(request)
+            data = request.encoded(self._endpoint.prefix, self._endpoint.headers)
             connection = connections.take_idle() or await connections.connect(deadline)
         except OSError as error:
             raise self._failure(error, is_unsent=True) from error
         # From here on the node may have the request, whatever goes wrong.
         try:
-            reply = await connections.exchange(connection, request, data, deadline)
+            reply = await connections.exchange(connection, data, deadline)
         except OSError as error:
             raise self._failure(error) from error
         if not reply.is_decodable:

@@ -18,8 +18,6 @@ class ReplyParser:
         self.status: int = 0
         # By name in lower case. The values of a repeated header are joined with commas.
         self.headers: dict[bytes, bytes] = {}
-        # The values of Set-Cookie, which cannot be joined.
-        self.cookies: list[bytes] = []
         self.is_complete: bool = False
         # Whether the reply is complete, and its connection can take another request.
         self.allows_reuse: bool = False
@@ -65,10 +63,7 @@ class ReplyParser:
         if self.status:
             return
         name, value = name.lower(), value.strip()
-        if name == b"set-cookie":
-            self.cookies.append(value)
-        else:
-            self.headers[name] = self.headers[name] + b", " + value if name in self.headers else value
+        self.headers[name] = self.headers[name] + b", " + value if name in self.headers else value
 
     def on_headers_complete(self) -> None:
         # An interim reply, such as `100 Continue`, comes before the real one.
@@ -78,6 +73,9 @@ class ReplyParser:
             self.status, self._overhead_bytes = status, 0
 
     def on_body(self, body: bytes) -> None:
+        if not self.status:
+            # Nobody would take it, so it could grow without limit.
+            raise ConnectionError("an interim reply with a body")
         self._body.append(body)
         self._overhead_bytes = 0
 

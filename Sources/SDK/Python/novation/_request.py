@@ -1,6 +1,6 @@
 """An HTTP request to a node, and its bytes."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import lru_cache
 from urllib.parse import quote, urlencode
@@ -23,9 +23,10 @@ class Request:
     def encoded(self, prefix: str, more_headers: Mapping[str, str]) -> bytes:
         """`prefix` comes before the path. Raises `ConnectionError` for a header that cannot be sent."""
         headers = (*more_headers.items(), *self.headers.items())
-        head = _head(self.body is not None, prefix, self.path, tuple(self.query.items()), headers)
+        query = tuple(self.query.items())
         if self.body is None:
-            return head + b"\r\n"
+            return _head("GET", prefix, self.path, query, headers) + b"\r\n"
+        head = _remembered_head("POST", prefix, self.path, query, headers)
         return b"%bContent-Length: %d\r\n\r\n%b" % (head, len(self.body), self.body)
 
 
@@ -37,12 +38,14 @@ def header_lines(headers: Mapping[str, str]) -> str:
     return "".join(f"{name}: {value}\r\n" for name, value in headers.items())
 
 
-# All transactions have the same few heads.
-@lru_cache(maxsize=64)
-def _head(is_post: bool, prefix: str, path: str, query: _Pairs, headers: _Pairs) -> bytes:
+def _head(method: str, prefix: str, path: str, query: _Pairs, headers: _Pairs) -> bytes:
     target = prefix + quote(path, safe="/%:@!$&'()*+,;=")
     if query:
         # By default a space would be written as +, which a node reads as a space only in a time.
         target += "?" + urlencode(query, quote_via=quote)
-    method, defaults = ("POST", _POST_HEADERS) if is_post else ("GET", _GET_HEADERS)
+    defaults = _POST_HEADERS if method == "POST" else _GET_HEADERS
     return f"{method} {target} HTTP/1.1\r\n{header_lines({**defaults, **dict(headers)})}".encode()
+
+
+# All transactions have the same few heads. A GET's is not kept, because it may hold a node's cursor of any length.
+_remembered_head: Callable[[str, str, str, _Pairs, _Pairs], bytes] = lru_cache(maxsize=64)(_head)
