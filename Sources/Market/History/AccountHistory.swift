@@ -21,7 +21,6 @@ public struct AccountHistory {
   private var changes: [HistoryChange] = []
   private var lookups: OrderLookups = OrderLookups()
   private var market: MarketTracker
-  private var eventHeights: EventHeights
 
   /// Nil if the store is empty, of another chain or of another format.
   public init?(opening store: any HistoryStore, chain: Digest) throws(StoreError) {
@@ -41,9 +40,6 @@ public struct AccountHistory {
       continuing: try reader.record(HistoryKeys.journalCoverage), at: coverage.height, saved: reader)
     if let saved: SavedMarketCoverage = try reader.record(HistoryKeys.market) {
       market = MarketTracker(saved.value, saved: reader)
-    }
-    if let saved: EventHeights.Coverage = try reader.record(HistoryKeys.eventCoverage) {
-      eventHeights = EventHeights(saved, saved: reader)
     }
   }
 
@@ -68,20 +64,17 @@ public struct AccountHistory {
     funding = FundingTracker(stored: FundingTotals(), saved: reader)
     journal = ProfitJournal(continuing: nil, at: header.coverage.height, saved: reader)
     market = MarketTracker(MarketCoverage(), saved: reader)
-    eventHeights = EventHeights(EventHeights.Coverage(), saved: reader)
   }
 
   /// Behind `coverage` until `backfillMarket` has been given the blocks between.
   public var marketCoverage: MarketCoverage { market.coverage }
-  /// The latest block in the lists of heights. It is behind `coverage` until `backfillEvents` has been given the blocks between.
-  public var eventsHeight: Height { eventHeights.coverage.height }
   /// False until `backfillLookups` has been through the orders of an older file.
   public var hasLookups: Bool { lookups.isComplete }
 
   /// About how many records the next save would write.
   public var unsavedCount: Int {
     changes.count + changedOrders.count + profits.positions.count + profits.accounts.count + journal.unsavedCount
-      + funding.unsavedCount + market.unsavedCount + eventHeights.unsavedCount
+      + funding.unsavedCount + market.unsavedCount
   }
 
   /// All that an open order has filled. Nil for one from before the history's start, whose record may have lost fills.
@@ -109,7 +102,6 @@ public struct AccountHistory {
     }
     if !updates.isEmpty { changes.append((HistoryKeys.block(block.height), updates.keys.sorted().flatMap(\.bytes))) }
     if market.coverage.height == coverage.height { market.read(block.events, time: block.time) }
-    if eventsHeight == coverage.height { eventHeights.read(block.events) }
     coverage.height = block.height
     return updates
   }
@@ -123,26 +115,6 @@ public struct AccountHistory {
   /// Skips that block, which is gone, and any others below `height`.
   public mutating func skipMarket(to height: Height) {
     market.skip(to: min(max(height, market.coverage.height + 2), coverage.height + 1))
-  }
-
-  /// Lists the block after `eventsHeight`, which the accounts' history has passed.
-  public mutating func backfillEvents(_ block: BlockEvents) {
-    invariant(eventsHeight < coverage.height, "the lists of heights must not get ahead")
-    eventHeights.read(block.events)
-  }
-
-  /// Skips that block, which is gone, and any others below `height`.
-  public mutating func skipEvents(to height: Height) {
-    let next = min(max(height, eventsHeight + 2), coverage.height + 1)
-    eventHeights.skip(to: next)
-  }
-
-  /// HISTORY-9: the blocks among `heights` that may have events of the account. It sees unsaved blocks too, and looks up at
-  /// most `limit` of the account's.
-  public func blocks(withEventsOf account: AccountID, in heights: Range<Height>, limit: Int) throws(StoreError)
-    -> BlockSelection
-  {
-    try eventHeights.blocks(of: account, in: heights, limit: limit)
   }
 
   /// Makes and saves the lookups of up to `limit` more orders.
@@ -172,14 +144,12 @@ public struct AccountHistory {
     changes += try funding.takeChanges()
     changes += journal.takeChanges()
     changes += try market.takeChanges()
-    changes += eventHeights.takeChanges()
     try reader.store.write(changes)
     (changes, changedOrders, profits) = ([], [:], ProfitTracker(saved: reader))
   }
 
-  /// Saves, and forgets the updates below `height` with the orders that they closed, the trades, the journal and the lists of
-  /// heights. It stops after the block in which it has removed `limit` records of a kind. P&L, funding, open orders, candles and
-  /// settlement prices stay.
+  /// Saves, and forgets the updates below `height` with the orders that they closed, the trades and the journal. It stops after
+  /// the block in which it has removed `limit` records of a kind. P&L, funding, open orders, candles and settlement prices stay.
   public mutating func prune(below height: Height, limit: Int) throws(StoreError) {
     if unsavedCount > 0 { try save() }
     let end: Height = min(height, coverage.height + 1)
@@ -201,7 +171,6 @@ public struct AccountHistory {
     try journal.prune(below: height, limit: limit)
     try funding.prune(below: height, limit: limit)
     try market.prune(below: height, limit: limit)
-    try eventHeights.prune(below: height, limit: limit)
     try save()
   }
 

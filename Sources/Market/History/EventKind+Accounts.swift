@@ -1,6 +1,6 @@
 // The accounts under which `/v1/events` lists an event. The index and the route both ask here, so they cannot disagree.
 //
-// Saved lists of heights depend on this. If a kind of event that older blocks have gets another account, they must be built again.
+// Saved lists of heights depend on this. If a kind of event that older blocks have gets another account, raise their format.
 
 public import ClearingModel
 import Governance

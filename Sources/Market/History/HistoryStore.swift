@@ -131,9 +131,6 @@ enum HistoryKeys {
   static let journalKeyBytes: Int = 49
   static let noteBlocks: [UInt8] = [26]
   static let noteKeyBytes: Int = 50
-  static let eventCoverage: [UInt8] = [27]
-  static let eventSaves: [UInt8] = [28]
-  static let eventHeightsKeyBytes: Int = 41
 
   static func openOrder(_ id: OrderID) -> [UInt8] { openOrders + bytes(id) }
   /// The accounts that have an update in a block.
@@ -150,10 +147,6 @@ enum HistoryKeys {
   static func tradeBlock(_ height: Height) -> [UInt8] { tradeBlocks + bytes(height) }
   /// The keys of a block's notes of funding, for pruning.
   static func noteBlock(_ height: Height) -> [UInt8] { noteBlocks + bytes(height) }
-  /// The keys of the lists of heights that were saved together after a block, for pruning.
-  static func eventSave(_ height: Height) -> [UInt8] { eventSaves + bytes(height) }
-  /// The last height of a list follows.
-  static func eventHeights(of account: AccountID) -> [UInt8] { [29] + account.bytes }
 
   // These prefixes, like `orders(of:)`, are followed by a `HistoryCursor`.
   static func orders(of account: AccountID, client: UInt64) -> [UInt8] { [9] + account.bytes + bytes(client) }

@@ -34,7 +34,7 @@ extension APIServer {
     let heights: Range<Height> = from..<max(from, last + 1)
     var selection: BlockSelection = .all
     if let account = filter.account {
-      selection = await history.blocks(withEventsOf: account, in: heights, limit: EventPage.blocksMax)
+      selection = await history.eventIndex.blocks(of: account, in: heights, limit: EventPage.blocksMax)
     }
     let page = try EventPage(filter, in: heights, selection: selection, underlyings: underlyings) { try events(at: $0) }
     let document = EventsDocument(

@@ -84,8 +84,6 @@ final class HistoryIndex {
 
   var coverage: HistoryCoverage { history.coverage }
   var marketHeight: Height { history.marketCoverage.height }
-  /// The latest block that every part of the index has.
-  var backfilledHeight: Height { min(marketHeight, history.eventsHeight) }
   var hasLookups: Bool { history.hasLookups }
 
   func totalFill(ofOpen id: OrderID) -> Quantity? { history.totalFill(ofOpen: id) }
@@ -96,20 +94,16 @@ final class HistoryIndex {
     try saveIfDue()
   }
 
-  /// HISTORY-6: one step of the market's history and the lists of heights towards the accounts' history. False if it needs a
-  /// block that the ledger has yet to commit.
-  func backfill() throws -> Bool {
-    guard backfilledHeight < coverage.height else { return true }
+  /// HISTORY-6: one step of the market's history towards the accounts'. False if it needs a block that the ledger has yet to commit.
+  func backfillMarket() throws -> Bool {
+    guard marketHeight < coverage.height else { return true }
     let (first, head) = try source.extent()
-    guard backfilledHeight < head else { return false }
-    for _ in 0..<Self.backfillBlocks where backfilledHeight < min(head, coverage.height) {
-      let next: Height = backfilledHeight + 1
-      if let block = try source.events(at: next) {
-        if marketHeight < next { history.backfillMarket(block) }
-        if history.eventsHeight < next { history.backfillEvents(block) }
+    guard marketHeight < head else { return false }
+    for _ in 0..<Self.backfillBlocks where marketHeight < min(head, coverage.height) {
+      if let block = try source.events(at: marketHeight + 1) {
+        history.backfillMarket(block)
       } else {
-        if marketHeight < next { history.skipMarket(to: first) }
-        if history.eventsHeight < next { history.skipEvents(to: first) }
+        history.skipMarket(to: first)
       }
     }
     try saveIfDue()
@@ -162,14 +156,8 @@ final class HistoryIndex {
     return try history.reader.firstUpdate(of: account, from: height) ?? savedHeight + 1
   }
 
-  func blocks(withEventsOf account: AccountID, in heights: Range<Height>, limit: Int) throws(StoreError)
-    -> BlockSelection
-  {
-    try history.blocks(withEventsOf: account, in: heights, limit: limit)
-  }
-
-  /// The index stops well before the ledger would.
-  private static func requireRoom(_ home: String) throws(StoreError) {
+  /// An index stops well before the ledger would.
+  static func requireRoom(_ home: String) throws(StoreError) {
     guard let disk = DiskBudget(home: home), disk.room < disk.reserve else { return }
     throw StoreError(.full, "the disk is nearly full")
   }

@@ -50,6 +50,8 @@ final class HistoryService: @unchecked Sendable {
   private static let retryPause: Int64 = 10 * Duration64.second
   private static let fillPatience: Int64 = Duration64.second
 
+  /// It runs whatever `api.account_history` says.
+  let eventIndex: EventIndexService
   private let host: ReplicaHost
   private let source: HistorySource
   private let configuration: NodeConfiguration
@@ -72,21 +74,22 @@ final class HistoryService: @unchecked Sendable {
     source = HistorySource(store: host.store, genesis: genesis, scrubber: host.scrubber)
     file = AccountHistoryFile(ledger: configuration.node.home + "/ledger")
     diskTask = DiskWaits.Task("an update of the account history", in: configuration.node.home + "/ledger")
+    eventIndex = EventIndexService(source: source, home: configuration.node.home, log: log)
     let mode: NodeConfiguration.AccountHistory = configuration.api.accountHistory
-    guard mode != .off else {
-      host.duties.holdForAccountHistory(from: nil)
-      return
-    }
+    if mode == .off { host.duties.holdForAccountHistory(from: nil) }
     // JOIN-4: the file would outlast a ledger that turns out to be false.
     guard host.isConfirmed else { return }
     host.loop.execute { [weak self] in host.onFinalized = { [weak self] in self?.finalized($0) } }
+    eventIndex.schedule()
+    guard mode != .off else { return }
     // A full ledger that lacks its first blocks could never make up for a late start.
     let cannotWait: Bool = configuration.ledger.history == .full && !source.isComplete
     if mode == .always || cannotWait || file.exists { schedule { $0.isStarted = true } }
   }
 
   func stop() async {
-    await onQueue { [self] in
+    await eventIndex.stop()
+    await queue.run { [self] in
       DiskWatch.during(diskTask) { try? index?.save() }
       index.take()?.close()
       isStopped = true
@@ -154,20 +157,6 @@ final class HistoryService: @unchecked Sendable {
     try await withIndex { try $0.nextUpdate(of: account, from: height) }
   }
 
-  /// HISTORY-9: the blocks that a search for the account's events has to read. It starts the index if necessary, but does not
-  /// wait for it to catch up: where the index is off, behind or broken, every block is selected.
-  func blocks(withEventsOf account: AccountID, in heights: Range<Height>, limit: Int) async -> BlockSelection {
-    guard configuration.api.accountHistory != .off, !heights.isEmpty else { return .all }
-    guard inbox.withLock({ $0.isStarted }) else {
-      schedule { $0.isStarted = true }
-      return .all
-    }
-    let selection: BlockSelection? = try? await withIndex {
-      try $0.blocks(withEventsOf: account, in: heights, limit: limit)
-    }
-    return selection ?? .all
-  }
-
   /// Calls `answer` when the history is at exactly this height. Call it on the replica's loop with the final height, so that the
   /// history cannot have passed it.
   func read(at height: Height, answer: @escaping Read) {
@@ -209,7 +198,7 @@ final class HistoryService: @unchecked Sendable {
   private func withIndex<Value: Sendable>(_ body: @escaping @Sendable (HistoryIndex) throws -> Value) async throws
     -> Value
   {
-    let result: Result<Value, APIError> = await onQueue { [self] in
+    let result: Result<Value, APIError> = await queue.run { [self] in
       advance(readingLedger: false)
       guard let index else { return .failure(unavailable) }
       do {
@@ -224,10 +213,6 @@ final class HistoryService: @unchecked Sendable {
     return try result.get()
   }
 
-  private func onQueue<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
-    await withCheckedContinuation { caller in queue.async { caller.resume(returning: body()) } }
-  }
-
   private var unavailable: APIError {
     guard let failure, !isStopped else { return .stopping }
     return APIError(
@@ -238,6 +223,7 @@ final class HistoryService: @unchecked Sendable {
   // MARK: Following the chain
 
   private func finalized(_ block: FinalizedBlock) {
+    eventIndex.note(BlockAccounts(block.executed.result.events, height: block.header.height))
     guard inbox.withLock({ $0.isStarted }) else { return }
     schedule { inbox in
       inbox.blocks.append(block)
@@ -296,8 +282,8 @@ final class HistoryService: @unchecked Sendable {
         file, source: source, hasGap: hasGap, home: configuration.node.home, duties: host.duties, log: log)
     (self.index, failure) = (index, nil)
     try index.checkDamage(log: log)
-    // The accounts wait for the ledger's commit here, or a backfill would stay behind them for ever.
-    guard try index.backfill() else {
+    // The accounts wait for the ledger's commit here, or the market would stay behind them for ever.
+    guard try index.backfillMarket() else {
       try answerReads(from: index)
       return false
     }
@@ -310,7 +296,7 @@ final class HistoryService: @unchecked Sendable {
     case .notYet:
       guard readingLedger else { return false }
       if !index.hasLookups { try index.backfillLookups() }
-      return !index.hasLookups || index.backfilledHeight < index.coverage.height
+      return !index.hasLookups || index.marketHeight < index.coverage.height
     case .gone:
       (hasGap, hasSkippedDamage) = (true, host.scrubber.isLost(next))
       self.index.take()?.close()

@@ -10,7 +10,7 @@ import Primitives
 import Storage
 import Wire
 
-struct HistorySource: Sendable {
+struct HistorySource: EventLedger, Sendable {
   /// The ledger, not the index, could not be read.
   struct Fault: Error, CustomStringConvertible {
     let description: String

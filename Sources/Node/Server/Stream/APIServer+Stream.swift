@@ -115,12 +115,8 @@ extension APIServer {
       switch start {
       case .accepted(let subscriber, let backlog, _, _): return (host.slot(of: subscriber), backlog)
       case .gone:
-        if asked.wanted.topics == ["account"], let account = asked.wanted.account {
-          // Such a stream gets nothing from a block without an update of its account.
-          let next: Height = try await history.nextUpdate(of: account, from: past.height)
-          try past.skip(to: next)
-          writer.skip(to: past.height)
-        }
+        try past.skip(to: try await nextBlock(for: asked.wanted, from: past.height))
+        writer.skip(to: past.height)
         let began: Int64 = Clock.threadTime
         let blocks: [StreamBlock] = try past.next()
         try await ReadBudget.current?.rest(afterScanning: Clock.threadTime - began)
@@ -133,6 +129,21 @@ extension APIServer {
       case .full, .ahead: return nil
       }
     }
+  }
+
+  /// No block from `height` to just before the result has anything for the stream. Only a stream of one account can skip any.
+  private func nextBlock(for wanted: StreamTopics, from height: Height) async throws -> Height {
+    // The index lists the events without a user under accounts of the house.
+    guard wanted.topics.isSubset(of: StreamTopics.byAccount), let party = wanted.party, party != .zero else {
+      return height
+    }
+    var next: Height = .max
+    if wanted.has("account") { next = try await history.nextUpdate(of: party, from: height) }
+    if wanted.topics != ["account"] {
+      var selection = await history.eventIndex.blocks(of: party, in: height..<next, limit: 1)
+      next = selection.advance(to: height)
+    }
+    return next
   }
 
   private func follow(_ feed: StreamFeed, with writer: inout StreamWriter) async throws {

@@ -3,9 +3,11 @@
 import APIModel
 import Clearing
 import History
+import Node
 import Platform
 import Primitives
 import Server
+import Storage
 import Testing
 
 private let everybody = EventFilter(account: nil, types: EventFilter.allTypes)
@@ -19,7 +21,7 @@ private func text(_ events: [EventDocument]) -> String { JSONText.render(events,
   private func randomLedger(blocks: Int) throws -> IndexedEvents {
     var ledger = try IndexedEvents()
     var events = try RandomEvents(seed: 1)
-    for _ in 0..<blocks { try ledger.add(events.block()) }
+    for _ in 0..<blocks { ledger.add(events.block()) }
     return ledger
   }
 
@@ -31,23 +33,21 @@ private func text(_ events: [EventDocument]) -> String { JSONText.render(events,
     defer { ledger.close() }
     var events = try RandomEvents(seed: seed)
     var random = SeededRandom(seed: seed).stream(1)
-    var first: Height = 1
     for _ in 0..<150 {
-      try ledger.add(events.block())
+      ledger.add(events.block())
       switch random.below(30) {
-      case 0...4: try ledger.history.save()
+      case 0...4: try ledger.save()
       case 5, 6: try ledger.restart()
-      case 7: try ledger.restartWithoutLists()
-      case 8:
-        first += random.below(ledger.head - first + 1) / 2
-        try ledger.history.prune(below: first, limit: 1 + Int(random.below(20)))
-      default: ledger.backfill(blocks: random.below(12), from: first)
+      case 7: try ledger.restartWithoutFile()
+      case 8: ledger.blocks.first += random.below(ledger.head - ledger.blocks.first + 1) / 2
+      default: ledger.catchUp(blocks: random.below(12))
       }
+      let first = ledger.blocks.first
       let account = Self.accounts[Int(random.below(UInt64(Self.accounts.count)))]
       let from = first + random.below(ledger.head - first + 1)
       let heights = from..<from + 1 + random.below(ledger.head - from + 1)
       let limit = 1 + Int(random.below(30))
-      let selection = try ledger.history.blocks(withEventsOf: account, in: heights, limit: limit)
+      let selection = try ledger.index.blocks(of: account, in: heights, limit: limit)
       let own = EventFilter(account: account, types: EventFilter.allTypes)
       let indexed = try ledger.page(own, in: heights, selection: selection).page.events
       let hex = account.hex
@@ -59,12 +59,14 @@ private func text(_ events: [EventDocument]) -> String { JSONText.render(events,
   @Test func `HISTORY-9: a page reads only the account's own blocks, also after a backfill`() throws {
     var ledger = try randomLedger(blocks: 40)
     defer { ledger.close() }
-    try ledger.restartWithoutLists()
-    ledger.backfill(blocks: 20, from: 1)
-    try ledger.history.save()
-    ledger.backfill(blocks: 20, from: 1)
+    try ledger.restartWithoutFile()
+    ledger.catchUp(blocks: 20)
+    try ledger.save()
+    try ledger.restart()
+    #expect(ledger.index.height == 20)
+    ledger.catchUp(blocks: 20)
     for account in Self.accounts {
-      let selection = try ledger.history.blocks(withEventsOf: account, in: 1..<41, limit: EventPage.blocksMax)
+      let selection = try ledger.index.blocks(of: account, in: 1..<41, limit: EventPage.blocksMax)
       let own = EventFilter(account: account, types: EventFilter.allTypes)
       let (page, read) = try ledger.page(own, in: 1..<41, selection: selection)
       let listed = Set(page.events.map { $0.height }).sorted()
@@ -72,17 +74,56 @@ private func text(_ events: [EventDocument]) -> String { JSONText.render(events,
     }
   }
 
+  @Test func `HISTORY-9: the index waits at a damaged block, and goes on when it is repaired`() throws {
+    var ledger = try randomLedger(blocks: 40)
+    defer { ledger.close() }
+    try ledger.restartWithoutFile()
+    ledger.blocks.damaged = 10
+    ledger.catchUp(blocks: 40)
+    #expect(ledger.index.height == 9)
+    ledger.blocks.damaged = nil
+    ledger.catchUp(blocks: 40)
+    var selection = try ledger.index.blocks(of: IndexedEvents.idle, in: 1..<41, limit: 1)
+    let next = selection.advance(to: 1)
+    #expect(next == 41)
+  }
+
+  @Test func `HISTORY-9: the file of another chain is deleted`() throws {
+    var ledger = try randomLedger(blocks: 40)
+    defer { ledger.close() }
+    try ledger.save()
+    #expect(FileAccess.exists(ledger.path))
+    try ledger.restart(chain: Digest(words: (1, 2, 3, 4)))
+    #expect(ledger.index.height == 0 && !FileAccess.exists(ledger.path))
+  }
+
+  @Test func `HISTORY-9: a save forgets the lists of pruned blocks, and no longer claims to know them`() throws {
+    var ledger = try IndexedEvents()
+    defer { ledger.close() }
+    let account = IndexedEvents.traders[0]
+    for _ in 0..<2 {
+      ledger.add([])
+      ledger.add([.claimPaid(account: account, amount: 1)])
+      try ledger.save()
+    }
+    ledger.blocks.first = 3
+    try ledger.save()
+    let selection = try ledger.index.blocks(of: account, in: 1..<5, limit: 10)
+    let read = try ledger.page(EventFilter(account: account, types: []), in: 1..<5, selection: selection).read
+    #expect(read == [1, 2, 4])
+  }
+
   @Test func `Skipped blocks do not count towards the end of a page`() throws {
     var ledger = try IndexedEvents()
     defer { ledger.close() }
     let busy = IndexedEvents.traders[0]
     let full = Height(EventPage.blocksMax)
-    for _ in 0..<full { try ledger.add([.claimPaid(account: busy, amount: 1)]) }
-    try ledger.add([])
-    try ledger.add([.claimPaid(account: busy, amount: 1)])
+    for _ in 0..<full { ledger.add([.claimPaid(account: busy, amount: 1)]) }
+    ledger.add([])
+    ledger.add([.claimPaid(account: busy, amount: 1)])
     let heights: Range<Height> = 1..<full + 3
     for (account, next) in [(busy, full + 2), (IndexedEvents.idle, nil)] as [(AccountID, Height?)] {
-      let selection = try ledger.history.blocks(withEventsOf: account, in: heights, limit: EventPage.blocksMax)
+      let selection = try ledger.index.blocks(of: account, in: heights, limit: EventPage.blocksMax)
       let own = EventFilter(account: account, types: ["claimPaid"])
       let indexed = try ledger.page(own, in: heights, selection: selection).page
       let scanned = try ledger.page(own, in: heights).page
@@ -91,10 +132,20 @@ private func text(_ events: [EventDocument]) -> String { JSONText.render(events,
   }
 
   @Test func `An account's next update is found with one seek`() throws {
-    var ledger = try randomLedger(blocks: 40)
+    let ledger = try randomLedger(blocks: 40)
     defer { ledger.close() }
-    try ledger.history.save()
-    let reader = ledger.history.reader
+    let file = try IndexFile(path: ledger.path + ".accounts")
+    defer { file.close() }
+    let genesis = MarketGenesis(
+      network: "test", time: 0, underlyings: IndexedEvents.underlyings, custodian: .zero, listingAuthority: .zero,
+      validators: [])
+    var history = try AccountHistory(seed: HistorySeed(genesis: genesis), held: [:], in: file, chain: .zero)
+    for (height, block) in zip(1...ledger.head, ledger.blocks.all) {
+      _ = try history.apply(
+        HistoryBlock(height: height, time: block.timestamp, transactions: [:], outcomes: [], events: block.events))
+    }
+    try history.save()
+    let reader = history.reader
     for account in IndexedEvents.traders + [IndexedEvents.idle] {
       var expected: Height?
       for height in (1...ledger.head).reversed() {

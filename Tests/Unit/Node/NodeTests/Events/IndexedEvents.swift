@@ -1,75 +1,73 @@
-// A ledger's events in memory, with an account history in a file that follows them.
+// A ledger's events in memory, with an event index that follows them.
 
 import Clearing
 import History
 import Ledger
-import Node
 import Primitives
 import Server
 import Storage
 import TestSupport
-import Testing
 
 struct IndexedEvents {
   static let underlyings = [UnderlyingTerms(symbol: "BTC")]
   static let traders: [AccountID] = (1...5).map { (number: UInt64) in AccountID(words: (number, 1, 2, 3)) }
   static let idle = AccountID(words: (9, 9, 9, 9))
 
-  var history: AccountHistory
+  struct Blocks: EventLedger {
+    /// The block of height 1 comes first.
+    var all: [BlockEvents] = []
+    /// Those before it are pruned.
+    var first: Height = 1
+    /// It cannot be read until it is repaired.
+    var damaged: Height?
+
+    func extent() -> (first: Height, head: Height) { (first, Height(all.count)) }
+
+    func events(at height: Height) throws -> BlockEvents? {
+      if height == damaged { throw StoreError(.damaged, "The block is damaged.") }
+      return height < first ? nil : all[Int(height) - 1]
+    }
+  }
+
+  var index: EventIndex
+  var blocks = Blocks()
   private let directory: TemporaryDirectory
-  private let file: IndexFile
-  /// The block of height 1 comes first.
-  private var blocks: [BlockEvents] = []
 
   init() throws {
-    let genesis = MarketGenesis(
-      network: "test", time: 0, underlyings: Self.underlyings, custodian: .zero, listingAuthority: .zero,
-      validators: [])
     let directory = TemporaryDirectory()
-    let file = try IndexFile(path: directory.path + "/accounts.mdb")
-    history = try AccountHistory(seed: HistorySeed(genesis: genesis), held: [:], in: file, chain: .zero)
+    index = try EventIndex(path: directory.path + "/events.mdb", chain: .zero)
     self.directory = directory
-    self.file = file
   }
 
-  var head: Height { Height(blocks.count) }
+  var head: Height { blocks.extent().head }
+  var path: String { directory.path + "/events.mdb" }
 
-  func close() { file.close() }
+  func close() { index.close() }
 
-  mutating func add(_ kinds: [EventKind]) throws {
+  /// The index takes the block from memory, unless it is behind.
+  mutating func add(_ kinds: [EventKind]) {
     let events = kinds.enumerated().map { Event(sequence: 100 * head + UInt64($0.offset), kind: $0.element) }
-    blocks.append(BlockEvents(timestamp: Timestamp(head) * Duration64.second, previous: .zero, events: events))
-    try catchUp()
+    blocks.all.append(BlockEvents(timestamp: Timestamp(head) * Duration64.second, previous: .zero, events: events))
+    if index.height + 1 == head { index.add(BlockAccounts(events, height: head)) }
   }
 
-  /// What was not saved is lost, as in a crash, and is read from the ledger again.
-  mutating func restart() throws {
-    let opened = try AccountHistory(opening: file, chain: .zero)
-    history = try #require(opened)
-    try catchUp()
+  mutating func save() throws { try index.save(following: blocks) }
+
+  /// What was not saved is lost.
+  mutating func restart(chain: Digest = .zero) throws {
+    index.close()
+    index = try EventIndex(path: path, chain: chain)
   }
 
-  /// Leaves the file as release 0.6.0 wrote it, which kept no lists of heights.
-  mutating func restartWithoutLists() throws {
-    try history.save()
-    var removals: [(key: [UInt8], value: [UInt8]?)] = []
-    try file.scan(from: [27]) { key, _ in
-      if key[0] <= 29 { removals.append((key, nil)) }
-      return true
-    }
-    try file.write(removals)
-    try restart()
+  /// As after an upgrade or a restore.
+  mutating func restartWithoutFile() throws {
+    index.close()
+    IndexFile.remove(at: path)
+    index = try EventIndex(path: path, chain: .zero)
   }
 
-  /// The ledger has kept the blocks from `first` on.
-  mutating func backfill(blocks count: UInt64, from first: Height) {
-    for _ in 0..<count where history.eventsHeight < head {
-      if history.eventsHeight + 1 < first {
-        history.skipEvents(to: first)
-      } else {
-        history.backfillEvents(blocks[Int(history.eventsHeight)])
-      }
-    }
+  mutating func catchUp(blocks count: UInt64) {
+    for _ in 0..<count { _ = index.readNext(from: blocks) }
   }
 
   /// The page, and the blocks that it read.
@@ -79,17 +77,8 @@ struct IndexedEvents {
     var read: [Height] = []
     let page = try EventPage(filter, in: heights, selection: selection, underlyings: Self.underlyings) { height in
       read.append(height)
-      return blocks[Int(height) - 1]
+      return blocks.all[Int(height) - 1]
     }
     return (page, read)
-  }
-
-  private mutating func catchUp() throws {
-    while history.coverage.height < head {
-      let height = history.coverage.height + 1
-      let block = blocks[Int(height) - 1]
-      _ = try history.apply(
-        HistoryBlock(height: height, time: block.timestamp, transactions: [:], outcomes: [], events: block.events))
-    }
   }
 }
