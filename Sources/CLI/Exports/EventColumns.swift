@@ -3,7 +3,7 @@
 package import Server
 
 package enum EventColumns {
-  /// For the events of `JoinedTrades`.
+  /// For the events that `tradesOf` asks for: each trade once, as its taker's event with the maker's order and fee.
   package static var trades: [ExportColumn<EventDocument>] {
     [
       .number("height") { $0.height }, .text("time") { $0.time }, .number("sequence") { $0.sequence },

@@ -28,7 +28,13 @@ struct ExportCommand: AsyncParsableCommand {
     func run() async throws {
       let account = try options.accountID
       let filter = RequestPath("events").with("types", "trade").with("tradesOf", account ?? "all")
-      try await options.run("trades", filter, EventColumns.trades) { JoinedTrades.rows(in: $0, of: account) }
+      try await options.run("trades", filter, EventColumns.trades) { events in
+        // A node that ignores the parameter sends both sides of everybody's trades.
+        guard let first = events.first, first.makerOrder == nil else { return }
+        throw CommandFailure(
+          .failed, "the node's release is too old for this export",
+          hint: "upgrade the node, or use the client of its release")
+      }
     }
   }
 
@@ -161,19 +167,24 @@ struct ExportOptions: ParsableArguments {
     RequestPath("events").with("account", try accountID).with("types", types.joined(separator: ","))
   }
 
-  /// Prints what `rows` makes of each page of the events that `filter` asks for.
+  /// Prints the events that `filter` asks for. `check` can refuse each page of them.
   func run(
     _ name: String, _ filter: RequestPath, _ columns: [ExportColumn<EventDocument>],
-    _ rows: ([EventDocument]) -> [EventDocument] = { $0 }
+    check: ([EventDocument]) throws -> Void = { _ in }
   ) async throws {
     let sheet = ExportSheet(name, columns, isJSON: json.json)
-    let last = try await read(filter, through: nil) { sheet.add(rows($0)) }
+    let last = try await read(filter, through: nil) { events in
+      try check(events)
+      sheet.add(events)
+    }
     sheet.end(through: last)
   }
 
   /// Every page of the events that were asked for, and more of them `through` a height, for which it waits. Returns the last
   /// height of what was asked for.
-  func read(_ filter: RequestPath, through end: UInt64?, _ take: ([EventDocument]) -> Void) async throws -> UInt64 {
+  func read(_ filter: RequestPath, through end: UInt64?, _ take: ([EventDocument]) throws -> Void) async throws
+    -> UInt64
+  {
     let range: ExportRange = try await ExportRange(
       from: self.from, to: self.to, api: socket.api, timeout: timeout.timeout.duration)
     if let last = range.emptyAfter { return last }
@@ -181,30 +192,36 @@ struct ExportOptions: ParsableArguments {
     let progress: Progress = Progress("exporting")
     defer { progress.finish() }
     let deadline = ContinuousClock.now + timeout.timeout.duration
-    var next = from
+    let pages = ExportPages(
+      api: socket.api, path: filter.with("to", (end ?? to).map { String($0) }), timeout: timeout.timeout.duration)
+    var page = try await pages.page(from: from)
     while true {
-      let path = filter.with("from", next.map { String($0) }).with("to", (end ?? to).map { String($0) })
-      let page = try await socket.api.read(EventsDocument.self, at: path, timeout: timeout.timeout.duration)
-      let head = page.head
-      let last = page.to
+      let head = page.end.head
+      let last = page.end.to
       if let from, from > head {
         throw CommandFailure(
           .failed, "the ledger ends at height \(head)",
           hint: "height \(from) does not exist yet; lower --from or try again later")
       }
-      take(page.events)
+      // The node makes the next page while this one is decoded and printed.
+      let isLast = page.end.next == nil
+      async let following = isLast ? nil : try await pages.page(from: last.saturatingAdding(1))
+      try take(try page.events())
       if !Terminal.output.isInteractive {
         progress.update("height \(last) of \(min(to ?? .max, head))")
       }
       // Nobody takes the rest.
       if Terminal.isOutputOver { throw ExitCode.success }
-      next = last.saturatingAdding(1)
-      if page.next != nil { continue }
+      if let next = try await following {
+        page = next
+        continue
+      }
       guard let end, last < end else { return min(last, to ?? .max) }
       guard ContinuousClock.now < deadline else {
         throw CommandFailure(.failed, "the node has stored nothing after height \(last)", hint: "see `novation doctor`")
       }
       try await Task.sleep(for: .milliseconds(50))
+      page = try await pages.page(from: last.saturatingAdding(1))
     }
   }
 }
