@@ -4,7 +4,7 @@ from collections import Counter
 from datetime import timedelta
 from decimal import Decimal
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import AsyncMock, patch
 
 import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, Watchers, ids, pick
@@ -58,10 +58,32 @@ class CcxtHistoryTests(TwoTraders):
         self.assertEqual(ids(exchange.fetch_my_trades(symbol)), ids(taken["trades"]))
         self.assertEqual(sum(page["from"] <= traded <= page["to"] for page in pages), 1)
         self.assertEqual(exchange.fetch_ledger()[-1]["referenceId"], taken["trades"][0]["id"])
-        # The index knows that the account has never held this contract, so no old block is read for it.
+
+        # A quiet account's search does not start the node's account history.
+        never_held = "ETH/USD:USD-260422-5250-P"
+        profits: list[dict[str, Any]] = []
+        profit_path = f"/v1/accounts/{self.accounts['maker2'].account}/pnl"
+        proxy.edits[profit_path] = profits.append
+        self.assertEqual((exchange.fetch_my_trades(never_held), exchange.fetch_my_settlement_history()), ([], []))
+        self.assertEqual(profits, [])
+
+        def end_after_one_block(page: dict[str, Any]) -> None:
+            if page["from"] < page["to"]:
+                first = page["from"]
+                page.update(events=[row for row in page["events"] if row["height"] == first], to=first, next=first + 1)
+            pages.append(page)
+
+        # The history knows that a busy account has never held this contract, so its old blocks are not read.
         pages.clear()
-        self.assertEqual(exchange.fetch_my_trades("ETH/USD:USD-260422-5250-P"), [])
+        proxy.edits["/v1/events"] = end_after_one_block
+        self.assertEqual((exchange.fetch_my_trades(never_held), len(profits)), ([], 1))
         self.assertFalse(any(page["from"] <= traded <= page["to"] for page in pages))
+
+        # A history that began after a position had closed does not list it, but the ledger may have its trades.
+        proxy.edits[profit_path] = lambda page: page.update(
+            positions=[], coverage={**page["coverage"], "complete": False}
+        )
+        self.assertEqual(ids(exchange.fetch_my_trades(symbol)), ids(taken["trades"]))
 
     def test_a_fetched_order_has_its_trades(self) -> None:
         symbol, price = self.contract("-4200-P")
@@ -161,6 +183,8 @@ class CcxtExpiryTests(Watchers):
             self.assertEqual(own[symbols[1]]["amount"], float(sign * 2 * payoffs[1]))
             self.assertEqual(exchange.fetch_my_settlement_history(symbols[2]), [own[symbols[2]]])
             self.assertEqual(exchange.fetch_my_settlement_history(None, settled["timestamp"] + 1), [])
+            with patch("novation.ccxt._ledger_search.LedgerSearch.quiet_rows", AsyncMock(return_value=None)):
+                self.assertEqual(exchange.fetch_my_settlement_history(), list(own.values()))
 
             held: Counter[str] = Counter()
             for trade in exchange.fetch_my_trades():

@@ -133,7 +133,8 @@ class AccountData(Shared):
 
         async def may_exist() -> bool:
             with suppress(ReadError):
-                return any(map(is_wanted, await self._ever_held()))
+                held = await self._ever_held()
+                return held is None or any(map(is_wanted, held))
             return True
 
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
@@ -149,12 +150,14 @@ class AccountData(Shared):
         text = given.get("clientOrderId")
         return order_reference(order, None if text is None else self._client_ids.number(text))
 
-    async def _ever_held(self) -> list[str]:
-        """The contracts in which the account has had a position since the node's index began."""
+    async def _ever_held(self) -> list[str] | None:
+        """The contracts in which the account has had a position. None if the node's index began too late to know."""
         names: list[str] = []
         cursor = None
         while True:
             page = await self._history(self._client.pnl, self._connection.account, cursor=cursor)
+            if not page.coverage.complete:
+                return None
             names += [position.instrument for position in page.positions]
             if not (cursor := page.next):
                 return names

@@ -63,7 +63,7 @@ class LedgerSearch:
     async def rows(
         self, search: Search[T], period: Period, may_exist: Callable[[], Awaitable[bool]] | None = None
     ) -> list[T]:
-        """Oldest first. `may_exist` is asked before a search goes beyond the recent days, and can spare it that."""
+        """Oldest first. `may_exist` can spare a busy account the search beyond the recent days."""
         if period.is_empty:
             return []
         last = await self._last_height(period)
@@ -77,7 +77,11 @@ class LedgerSearch:
         rows = await self.rows_in(search, period, windows(range(recent, last + 1)))
         older = range(start.first, recent)
         enough = period.limit if period.is_paginated else 1
-        if len(rows) >= enough or not older or (may_exist and not await may_exist()):
+        if len(rows) >= enough:
+            return rows
+        if (earlier := await self.quiet_rows(search, period, older)) is not None:
+            return period.cut(earlier + rows)
+        if may_exist and not await may_exist():
             return rows
         return period.cut(await self._newest(search, period, windows(older), enough - len(rows)) + rows)
 
@@ -124,6 +128,14 @@ class LedgerSearch:
         if len(self.known_trades) > _REMEMBERED_ORDERS_MAX:
             self.known_trades.popitem(last=False)
         return list(found)
+
+    async def quiet_rows(self, search: Search[T], period: Period, heights: range) -> list[T] | None:
+        """All of the period's rows in these blocks, or None if they take more than a page. Only then is it worth asking
+        the node's account history, which may first have to be built from everybody's blocks."""
+        if not heights:
+            return []
+        page = await self._page(search.types, heights)
+        return search.rows(page.events, period) if page.next is None else None
 
     async def first_height(self) -> int:
         """That of the oldest block whose events the node has. A page without blocks says so at no cost."""

@@ -5,6 +5,7 @@ from ..models import LedgerEvent, Settlement
 from ._account_data import AccountData
 from ._description import CURRENCY, PAGE_ROWS
 from ._errors import as_ccxt_errors
+from ._event_pages import windows
 from ._ledger_search import Search
 from ._library import Params, Structure, ccxt
 from ._paging import Period
@@ -60,10 +61,15 @@ class Statements(AccountData):
         def read(events: list[LedgerEvent]) -> list[LedgerEvent]:
             return [event for event in events if is_wanted(event.instrument or "")]
 
+        search = Search(["settlement"], read)
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
-            held = [instrument for instrument in await self._ever_held() if is_wanted(instrument)]
-        rows = await self._ledger.rows_in(Search(["settlement"], read), period, await self._settlement_blocks(held))
-        return list(map(self._structures.own_settlement, rows))
+            kept = range(await self._ledger.first_height(), (await self._account()).height + 1)
+            rows = await self._ledger.quiet_rows(search, period, kept)
+            held = await self._ever_held() if rows is None else None
+        if rows is None:
+            ranges = windows(kept) if held is None else await self._settlement_blocks([*filter(is_wanted, held)], kept)
+            rows = await self._ledger.rows_in(search, period, ranges)
+        return list(map(self._structures.own_settlement, period.cut(rows)))
 
     async def _settlements(self, name: str) -> list[Settlement]:
         """All of them. The node selects a period by expiry, and ccxt by the time of the settlement."""
@@ -76,7 +82,7 @@ class Statements(AccountData):
             if not (cursor := page.next):
                 return rows
 
-    async def _settlement_blocks(self, names: list[str]) -> list[range]:
+    async def _settlement_blocks(self, names: list[str], kept: range) -> list[range]:
         """Where these contracts were settled, ascending. This spares a busy account the blocks of all its trades."""
         expiries = {(underlying_of(name), expiry_in(name)) for name in names}
         # An underlying's list has only the dated expiries, and not the endings of its perpetual.
@@ -84,7 +90,7 @@ class Statements(AccountData):
         for underlying in {underlying for underlying, _ in expiries}:
             rows += [row for row in await self._settlements(underlying) if (underlying, row.expiry) in expiries]
         ranges: list[range] = []
-        unread, last = await self._ledger.first_height(), (await self._account()).height
+        unread, last = kept.start, kept.stop - 1
         for row in sorted(rows, key=lambda row: row.height):
             end = min(last, row.height + row.positions // _PAYOFFS_PER_BLOCK_MIN + _SPARE_BLOCKS)
             if heights := range(max(unread, row.height), end + 1):
