@@ -84,7 +84,7 @@ struct DerivedHashes {
     for place in block.batches.indices { convert(batch: &block.batches[place], laneChain: laneChain) }
 
     // Each hash is computed from bytes whose own hashes are in place, so the order is cut, header, block.
-    let given: [UInt8] = block.proposal
+    let given: [UInt8] = original(block.proposal)
     let cut: Range<Int> = InProposal.cut..<InProposal.cut + cutBytes
     convertTips(in: &block.proposal, cut: cut)
     let cutHash: Digest = Blake2b.hash(domain: "novation/cut/v1", Array(whole(given, block.proposal)[cut]))
@@ -104,7 +104,7 @@ struct DerivedHashes {
   }
 
   mutating func convert(events: inout [UInt8]) {
-    let given: [UInt8] = events
+    let given: [UInt8] = original(events)
     exchange(parentEvents, in: &events, at: Self.previousInEvents)
     let isHashed: Bool = events.count <= Self.hashedBytesMax
     parentEvents = isHashed ? Blake2b.hash(domain: "novation/events/v1", whole(given, events)) : .zero
@@ -167,7 +167,7 @@ struct DerivedHashes {
       valueEnd + 4 + rootsDepth * Self.hashBytes <= proof.count, let position = Digest(InProof.rootsPosition)
     else { return .zero }
 
-    let given: [UInt8] = proof
+    let given: [UInt8] = original(proof)
     for entry in 0..<entries { exchangeRoot(in: &proof, at: valueStart + 4 + entry * InProof.entryBytes + 8) }
     let valueHash: Digest = Blake2b.hash(Array(whole(given, proof)[valueStart..<valueEnd]))
     var node: Digest = Blake2b.hashPair(tag: InProof.leafTag, position, valueHash)
@@ -175,7 +175,7 @@ struct DerivedHashes {
       // Where the paths part, this one's node is the other one's sibling.
       if depth == InProof.forkDepth, depth < recordDepth { exchange(node, in: &proof, at: 4 + depth * Self.hashBytes) }
       let start: Int = valueEnd + 4 + depth * Self.hashBytes
-      let sibling: Digest = Digest(Array(proof[start..<start + Self.hashBytes])) ?? .zero
+      let sibling: Digest = Digest(proof[start..<start + Self.hashBytes]) ?? .zero
       let isRight: Bool = InProof.isBitSet(depth, in: InProof.rootsPosition)
       node = Blake2b.hashPair(tag: InProof.innerTag, isRight ? sibling : node, isRight ? node : sibling)
     }
@@ -183,6 +183,9 @@ struct DerivedHashes {
   }
 
   // MARK: Fields
+
+  /// What `whole` needs of the bytes before an exchange. Keeping them makes the exchange copy them all.
+  private func original(_ bytes: [UInt8]) -> [UInt8] { direction == .omit ? bytes : [] }
 
   /// Of the bytes before and after an exchange, those that have the real hashes.
   private func whole(_ before: [UInt8], _ after: [UInt8]) -> [UInt8] { direction == .omit ? before : after }
@@ -195,15 +198,20 @@ struct DerivedHashes {
   /// Converts the field at `offset`, and returns its real value; zero if the bytes end before it does.
   @discardableResult private func exchange(_ computed: Digest, in bytes: inout [UInt8], at offset: Int) -> Digest {
     let field: Range<Int> = offset..<offset + Self.hashBytes
-    guard field.upperBound <= bytes.count, let before = Digest(Array(bytes[field])) else { return .zero }
+    guard field.upperBound <= bytes.count, let before = Digest(bytes[field]) else { return .zero }
     let after: Digest = Self.exchanged(before, with: computed)
-    if after != before { bytes.replaceSubrange(field, with: after.bytes) }
+    if after != before {
+      bytes.withUnsafeMutableBytes { bytes in
+        let target: UnsafeMutableRawBufferPointer = UnsafeMutableRawBufferPointer(rebasing: bytes[field])
+        after.withBytes { target.copyMemory(from: $0) }
+      }
+    }
     return direction == .omit ? before : after
   }
 
   /// A little-endian number; nil if the bytes end before it does.
   private static func number(in source: [UInt8], at offset: Int, bytes: Int) -> Int? {
     guard offset + bytes <= source.count else { return nil }
-    return source[offset..<offset + bytes].reversed().reduce(0) { $0 << 8 | Int($1) }
+    return (offset..<offset + bytes).reversed().reduce(0) { $0 << 8 | Int(source[$1]) }
   }
 }
