@@ -33,7 +33,9 @@ private enum HistoryFrame {
 
   /// One frame, or one for each block if they are too large for a run.
   static func encode(_ blocks: [PastBlock], chain: Digest) -> [UInt8] {
-    if let run = BlockRun.compress(blocks.map(\.member)[...], chain: chain) { return encode(blocks, as: run) }
+    if let run = BlockRun.compress(blocks.map(\.member)[...], chain: chain) {
+      return encode(run: run, certificates: blocks.map(\.certificate))
+    }
     var file = WireWriter()
     for past in blocks {
       var frame = WireWriter()
@@ -45,13 +47,13 @@ private enum HistoryFrame {
     return file.bytes
   }
 
-  /// The frame of blocks that are already compressed into `run`.
-  static func encode(_ blocks: [PastBlock], as run: [UInt8]) -> [UInt8] {
+  /// The frame of blocks that are already compressed into `run`, with the certificate of each.
+  static func encode(run: [UInt8], certificates: [[UInt8]?]) -> [UInt8] {
     var frame = WireWriter()
     frame.write(raw: marker)
-    frame.write(UInt32(blocks.count))
+    frame.write(UInt32(certificates.count))
     frame.write(bytes: run)
-    for past in blocks { frame.write(bytes: past.certificate ?? []) }
+    for certificate in certificates { frame.write(bytes: certificate ?? []) }
     var file = WireWriter()
     file.write(bytes: frame.finish())
     return file.finish()
@@ -91,11 +93,14 @@ private struct FrameBuilder {
 
   /// Returns the frames that are complete now, which may be none.
   mutating func add(_ stretch: PastStretch, isLast: Bool) -> [UInt8] {
-    if let run = stretch.run { return flush() + HistoryFrame.encode(stretch.blocks, as: run) }
-    waiting += stretch.blocks
-    waitingBytes += stretch.plainBytes
-    let isFull = waiting.count >= HistoryFrame.blocksMax || waitingBytes >= HistoryFrame.bytesEnough
-    return isFull || isLast ? flush() : []
+    switch stretch {
+    case .run(let run, let certificates): return flush() + HistoryFrame.encode(run: run, certificates: certificates)
+    case .single(let past):
+      waiting.append(past)
+      waitingBytes += past.member.plainBytes
+      let isFull = waiting.count >= HistoryFrame.blocksMax || waitingBytes >= HistoryFrame.bytesEnough
+      return isFull || isLast ? flush() : []
+    }
   }
 
   private mutating func flush() -> [UInt8] {
@@ -111,11 +116,12 @@ public enum HistoryFile {
   private static let stepBytes: Int = BlockCopier.stepBytes
 
   /// Writes the blocks of a store into a new file, and reads it back from the disk. `progress` is told the last height that
-  /// is done. Throws `missing` if the store has forgotten one of them.
+  /// is done. Throws `missing` if the store has forgotten one of them, and `damaged` if one of them is not whole.
   public static func write(
     _ heights: ClosedRange<Height>, of store: LMDBStore, to path: String,
     progress: (Height) throws(StoreError) -> Void = { _ in }
   ) throws(StoreError) -> HistoryPart {
+    let oldest: Height? = try store.firstHeight()
     let file = try PosixFile.create(path)
     var (end, unsynced) = (0, 0)
     var next: Height = heights.lowerBound
@@ -124,7 +130,7 @@ public enum HistoryFile {
     while next <= heights.upperBound {
       let frameLimit: Height = next.saturatingAdding(Height(HistoryFrame.blocksMax - 1))
       let stretch = try store.stretch(beginning: next...min(heights.upperBound, frameLimit))
-      next += Height(stretch.blocks.count)
+      next += Height(stretch.count)
       unsynced += stretch.plainBytes
       let isLast = next > heights.upperBound
       let frames: [UInt8] = builder.add(stretch, isLast: isLast)
@@ -143,7 +149,11 @@ public enum HistoryFile {
     let part = HistoryPart(first: heights.lowerBound, last: heights.upperBound, bytes: end, digest: digest.finish())
     // Nothing more is written, so nothing needs to be stopped.
     try verify(part, at: path) { _ in try? progress(part.last) }
-    try decode(part, at: path) { try? progress(part.last) }
+    // The ledger's runs were copied unread, so this is also their check. Only a ledger's first block may lack events.
+    func step() { try? progress(part.last) }
+    try read(part, at: path, step: step) { (past) throws(StoreError) in
+      if past.events == nil, past.block.height != oldest { throw store.missingEvents(at: past.block.height) }
+    }
     return part
   }
 
@@ -170,8 +180,15 @@ public enum HistoryFile {
 
   /// Throws `damaged` unless the file decodes to the part's heights. `step` is called every few megabytes.
   public static func decode(_ part: HistoryPart, at path: String, step: () -> Void = {}) throws(StoreError) {
+    try read(part, at: path, step: step) { _ in }
+  }
+
+  private static func read(
+    _ part: HistoryPart, at path: String, step: () -> Void, _ body: (PastBlock) throws(StoreError) -> Void
+  ) throws(StoreError) {
     var bytes = 0
-    try read(part, at: path) { past in
+    try read(part, at: path) { (past) throws(StoreError) in
+      try body(past)
       bytes += past.member.plainBytes
       guard bytes >= stepBytes else { return }
       bytes = 0

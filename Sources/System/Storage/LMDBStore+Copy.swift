@@ -110,17 +110,7 @@ extension LMDBStore {
     var next: [UInt8]? = []
     while let start = next {
       next = try copy.environment.write { (target) throws(StoreError) in
-        var (rest, bytes): ([UInt8]?, Int) = (nil, 0)
-        try view.walk(table, from: start) { (key, value) throws(StoreError) in
-          guard bytes < BlockCopier.stepBytes else {
-            rest = key
-            return false
-          }
-          try target.put(table, key, value, .append)
-          bytes += key.count + value.count
-          return true
-        }
-        return rest
+        try target.append(table, of: view, from: start, bytesEnough: BlockCopier.stepBytes)
       }
       try step()
     }

@@ -13,12 +13,24 @@ struct PastBlock {
 }
 
 /// All blocks of one run of a ledger, or a single block.
-struct PastStretch {
-  let blocks: [PastBlock]
-  /// The run as the ledger stores it, so that nobody has to compress it again. Nil for a single block.
-  let run: [UInt8]?
+enum PastStretch {
+  /// The run as the ledger stores it, and the certificate of each of its blocks. Its checksums match, but it was not decoded.
+  case run([UInt8], certificates: [[UInt8]?])
+  case single(PastBlock)
 
-  var plainBytes: Int { blocks.reduce(0) { $0 + $1.member.plainBytes } }
+  var count: Int {
+    switch self {
+    case .run(_, let certificates): certificates.count
+    case .single: 1
+    }
+  }
+
+  var plainBytes: Int {
+    switch self {
+    case .run(let frame, _): Zstandard.plainBytes(of: frame, limit: BlockRun.plainBytesMax) ?? frame.count
+    case .single(let past): past.member.plainBytes
+    }
+  }
 }
 
 extension LMDBStore {
@@ -27,6 +39,11 @@ extension LMDBStore {
     guard let block = try keptBlock(at: height, in: view) else {
       throw StoreError(.missing, "The ledger does not have block \(height).")
     }
+    let certificate: [UInt8]? = try checkedCertificate(at: height, in: view)
+    return PastBlock(block: block, events: try events(at: height, in: view), certificate: certificate)
+  }
+
+  private func checkedCertificate(at height: Height, in view: Transaction) throws(StoreError) -> [UInt8]? {
     let key = height.keyBytes
     var certificate: [UInt8]?
     // A lookup would take a certificate whose key is damaged for none.
@@ -34,27 +51,30 @@ extension LMDBStore {
       if found == key { certificate = value }
       return false
     }
-    return PastBlock(block: block, events: try events(at: height, in: view), certificate: certificate)
+    return certificate
   }
 
-  /// The same, and requires events, which only a ledger's first block may lack.
+  /// The same as `past`, and requires events, which only a ledger's first block may lack.
   private func wholePast(at height: Height, in view: Transaction) throws(StoreError) -> PastBlock {
     let found = try past(at: height, in: view)
-    if found.events == nil, try first(in: view) != height {
-      throw Schema.events.damage(at: height.keyBytes, in: path, "is missing")
-    }
+    if found.events == nil, try first(in: view) != height { throw missingEvents(at: height) }
     return found
   }
 
-  /// The first of these blocks, and the rest of its run if that lies within them. Each is decoded and must be whole.
+  func missingEvents(at height: Height) -> StoreError {
+    Schema.events.damage(at: height.keyBytes, in: path, "is missing")
+  }
+
+  /// The run that begins with the first of these blocks and lies within them, or else that block, which must be whole.
   func stretch(beginning heights: ClosedRange<Height>) throws(StoreError) -> PastStretch {
     try environment.read { (view) throws(StoreError) -> PastStretch in
-      var blocks: [PastBlock] = [try wholePast(at: heights.lowerBound, in: view)]
-      guard let run = try RunTable(transaction: view).frame(beginning: heights) else {
-        return PastStretch(blocks: blocks, run: nil)
-      }
-      for height in (heights.lowerBound...run.last).dropFirst() { blocks.append(try wholePast(at: height, in: view)) }
-      return PastStretch(blocks: blocks, run: run.bytes)
+      let start: Height = heights.lowerBound
+      guard try keeps(start, in: view), let run = try RunTable(transaction: view).frame(beginning: heights),
+        try keeps(run.last, in: view)
+      else { return .single(try wholePast(at: start, in: view)) }
+      var certificates: [[UInt8]?] = []
+      for height in start...run.last { certificates.append(try checkedCertificate(at: height, in: view)) }
+      return .run(run.bytes, certificates: certificates)
     }
   }
 

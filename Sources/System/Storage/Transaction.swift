@@ -64,6 +64,28 @@ struct Transaction {
     }
   }
 
+  /// Appends entries of another file's table from `start` on, until they have `bytesEnough`. Each is checked, and keeps its
+  /// checksum. Returns the next key, or nil at the end.
+  func append(
+    _ table: Schema, of source: Transaction, from start: [UInt8], bytesEnough: Int
+  ) throws(StoreError) -> [UInt8]? {
+    let cursor: OpaquePointer = try source.open(table)
+    defer { mdb_cursor_close(cursor) }
+    var next = try source.move(cursor, start.isEmpty ? MDB_FIRST : MDB_SET_RANGE, start)
+    var bytes: Int = 0
+    try withWriter(of: table) { (writer) throws(StoreError) in
+      while let entry = next {
+        let value: UnsafeRawBufferPointer = try source.checkedValue(entry.stored, table, entry.key).get()
+        guard bytes < bytesEnough else { return }
+        let checksum: UInt64 = UInt64(littleEndian: entry.stored.mv_data.loadUnaligned(as: UInt64.self))
+        try writer.put(entry.key, value, checksum: checksum, .append)
+        bytes += entry.key.count + value.count
+        next = try source.move(cursor, MDB_NEXT)
+      }
+    }
+    return next.map { Array($0.key) }
+  }
+
   func withWriter(of table: Schema, _ body: (TableWriter) throws(StoreError) -> Void) throws(StoreError) {
     let cursor: OpaquePointer = try open(table)
     defer { mdb_cursor_close(cursor) }

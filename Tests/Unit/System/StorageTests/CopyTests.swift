@@ -108,7 +108,8 @@ import Wire
   }
 
   /// Seven of these blocks make a run of the ledger. A frame that is compressed anew would take up to 27.
-  @Test(arguments: [(0...20, 7), (3...20, 4), (6...14, 1), (7...12, 6), (14...29, 7)] as [(ClosedRange<Height>, UInt8)])
+  @Test(
+    arguments: [(0...20, 7), (3...20, 4), (6...14, 1), (7...12, 6), (14...29, 7)] as [(ClosedRange<Height>, UInt8)])
   func aHistoryFileTakesWholeRunsAsTheyAre(heights: ClosedRange<Height>, inFirstFrame: UInt8) throws {
     let store = try open("ledger")
     for height in 0..<31 as Range<Height> {
@@ -131,6 +132,21 @@ import Wire
       #expect(try copy.events(at: height) == store.events(at: height))
       #expect(try copy.certificate(at: height) == store.certificate(at: height))
     }
+  }
+
+  /// The first seven blocks make a run, which is copied without being decoded.
+  @Test(arguments: [0, 3] as [Height]) func onlyTheFirstBlockOfAHistoryFileMayLackEvents(bare: Height) throws {
+    let store = try open("ledger")
+    for height in 0..<8 as Range<Height> {
+      var block = storedBlock(height, transactions: [], stateRoot: StateTree().root)
+      block.batches = [noise(40_000, seed: height)]
+      var commit = LedgerCommit(blocks: [block])
+      if height != bare { commit.events = [StoredEvents(height: height, bytes: [1])] }
+      try store.commit(commit)
+    }
+    let path = scratch.path + "/history"
+    let failure = kind { () throws(StoreError) in _ = try HistoryFile.write(0...6, of: store, to: path) }
+    #expect(failure == (bare == 0 ? nil : .damaged))
   }
 
   @Test func store6_noCopyIsLargerThanItsSource() throws {
