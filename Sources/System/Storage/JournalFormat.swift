@@ -59,6 +59,10 @@ package enum JournalFormat {
   /// Payload bytes in a sector.
   package static let payload = checksumAt - headBytes
   static let maximumGroupBytes = 64 << 20
+  /// What a checksum covers: the file's identity (32), the sector's offset (8) and its content.
+  private static let messageBytes: Int = 40 + checksumAt
+  /// From so many sectors on, it is faster to hash them side by side.
+  private static let batchSectorsMin: Int = 4
 
   // MARK: Writing
 
@@ -100,8 +104,8 @@ package enum JournalFormat {
           let part = body[index * payload..<min(body.count, (index + 1) * payload)]
           UnsafeMutableRawBufferPointer(rebasing: place[headBytes...]).copyMemory(from: .init(rebasing: part))
         }
-        seal(place, identity: identity, offset: offset + index * sector)
       }
+      seal(bytes, identity: identity, offset: offset)
     }
     return bytes
   }
@@ -122,24 +126,53 @@ package enum JournalFormat {
     return groups
   }
 
-  /// Gives a sector whose content is in place its checksum and mark.
-  private static func seal(_ place: UnsafeMutableRawBufferPointer, identity: Digest, offset: Int) {
-    let sum = checksum(of: UnsafeRawBufferPointer(place), identity: identity, offset: offset)
-    place.storeBytes(of: sum.0, toByteOffset: checksumAt, as: UInt64.self)
-    place.storeBytes(of: sum.1, toByteOffset: checksumAt + 8, as: UInt64.self)
-    place[sector - 1] = endMark
+  /// Gives consecutive sectors whose content is in place their checksums and marks. The first lies at `offset` in the file.
+  private static func seal(_ sectors: UnsafeMutableRawBufferPointer, identity: Digest, offset: Int) {
+    let starts: StrideTo<Int> = stride(from: 0, to: sectors.count, by: sector)
+    func content(at start: Int) -> UnsafeRawBufferPointer {
+      UnsafeRawBufferPointer(rebasing: sectors[start..<start + sector])
+    }
+    func finish(at start: Int, with hash: Digest) {
+      let sum = checksum(from: hash)
+      sectors.storeBytes(of: sum.0, toByteOffset: start + checksumAt, as: UInt64.self)
+      sectors.storeBytes(of: sum.1, toByteOffset: start + checksumAt + 8, as: UInt64.self)
+      sectors[start + sector - 1] = endMark
+    }
+    guard sectors.count >= batchSectorsMin * sector else {
+      for start in starts {
+        finish(at: start, with: hash(of: content(at: start), identity: identity, offset: offset + start))
+      }
+      return
+    }
+    // A batch reserves 128 bytes for each message that it expects, and these are longer.
+    var batch: Blake2bBatch = Blake2bBatch(capacity: sectors.count / sector * (messageBytes / 128 + 1))
+    for start in starts {
+      batch.add(length: messageBytes) {
+        writeMessage(of: content(at: start), identity: identity, offset: offset + start, to: $0)
+      }
+    }
+    for (start, digest) in zip(starts, batch.finish()) { finish(at: start, with: digest) }
   }
 
-  /// The first 16 bytes of the hash over a sector's content, as they lie in memory.
-  private static func checksum(
-    of place: UnsafeRawBufferPointer, identity: Digest, offset: Int
-  ) -> (UInt64, UInt64) {
-    var stream = Blake2bStream()
-    stream.update(identity)
-    withUnsafeBytes(of: UInt64(offset).littleEndian) { stream.update($0) }
-    stream.update(UnsafeRawBufferPointer(rebasing: place[..<checksumAt]))
-    let words = stream.finish().words
-    return (words.0.bigEndian, words.1.bigEndian)
+  /// The first 16 bytes of a sector's hash, as they lie in memory.
+  private static func checksum(from hash: Digest) -> (UInt64, UInt64) {
+    (hash.words.0.bigEndian, hash.words.1.bigEndian)
+  }
+
+  private static func hash(of place: UnsafeRawBufferPointer, identity: Digest, offset: Int) -> Digest {
+    withUnsafeTemporaryAllocation(byteCount: messageBytes, alignment: 1) { message in
+      writeMessage(of: place, identity: identity, offset: offset, to: message)
+      return Blake2b.hash(UnsafeRawBufferPointer(message))
+    }
+  }
+
+  private static func writeMessage(
+    of place: UnsafeRawBufferPointer, identity: Digest, offset: Int, to message: UnsafeMutableRawBufferPointer
+  ) {
+    identity.withBytes { message.copyMemory(from: $0) }
+    message.storeBytes(of: UInt64(offset).littleEndian, toByteOffset: 32, as: UInt64.self)
+    let content: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: place[..<checksumAt])
+    UnsafeMutableRawBufferPointer(rebasing: message[(messageBytes - checksumAt)...]).copyMemory(from: content)
   }
 
   // MARK: Reading
@@ -155,7 +188,7 @@ package enum JournalFormat {
     if Mutant.has(.journalChecksumIgnored) { return true }
     return bytes.withUnsafeBytes { bytes in
       let place = UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + sector])
-      let sum = checksum(of: place, identity: identity, offset: offset)
+      let sum = checksum(from: hash(of: place, identity: identity, offset: offset))
       return place.loadUnaligned(fromByteOffset: checksumAt, as: UInt64.self) == sum.0
         && place.loadUnaligned(fromByteOffset: checksumAt + 8, as: UInt64.self) == sum.1
     }

@@ -71,7 +71,7 @@ final class JournalDriver: @unchecked Sendable {
     guard let write = gate.beginWrite() else { return }
     let began: Instant = Clock.monotonic
     (writeBegan, patientSince, writeDue) = (began, nil, nil)
-    writer.perform(write, on: loop).whenComplete { [self] result in
+    writer.perform(write, on: loop) { [self] result in
       writeBegan = nil
       let took: Instant = Clock.monotonic - began
       duration.recordNanoseconds(took)

@@ -25,12 +25,19 @@ public final class JournalWriter: @unchecked Sendable {
     thread.start()
   }
 
-  /// The bytes of the journal once `write` is durable.
-  func perform(_ write: JournalWrite, on loop: any EventLoop) -> EventLoopFuture<Int> {
-    thread.runIfActive(eventLoop: loop) { [self] in
-      let size = try DiskWatch.during(task) { try lock.withLock { _ in try makeDurable(write) } }
-      spare.noteJournal(bytes: size)
-      return size
+  /// Calls `then` on `loop` with the bytes of the journal once `write` is durable. Every block takes several writes, and a
+  /// future would add its allocations to each.
+  func perform(
+    _ write: JournalWrite, on loop: any EventLoop, then: @escaping @Sendable (Result<Int, any Error>) -> Void
+  ) {
+    thread.submit { [self] state in
+      let result: Result<Int, any Error> = Result {
+        guard case .active = state else { throw NIOThreadPoolError.ThreadPoolInactive() }
+        let size = try DiskWatch.during(task) { try lock.withLock { _ in try makeDurable(write) } }
+        spare.noteJournal(bytes: size)
+        return size
+      }
+      loop.execute { then(result) }
     }
   }
 
@@ -47,7 +54,7 @@ public final class JournalWriter: @unchecked Sendable {
     if let replacement = write.replacement {
       // Its directory may be gone.
       try journal.restore()
-      try spare.replace { try journal.rewrite(keeping: replacement.map(\.wireBytes) + records, in: $0) }
+      try spare.replace { try journal.rewrite(keeping: replacement.map { $0.wireBytes } + records, in: $0) }
     } else {
       for record in records { journal.append(record) }
       try journal.sync()
