@@ -85,10 +85,13 @@ final class TransactionIndex: Sendable {
       if after.firstHeights.isEmpty { after.firstHeights = Array(repeating: first, count: Self.bucketCount) }
       let due: [Int] = Self.advance(&after, by: blocks.reduce(0) { $0 + Self.weight(of: $1) }, through: last)
       var added: [Digest] = []
+      added.reserveCapacity(blocks.reduce(0) { $0 + $1.transactions.count })
       do throws(StoreError) {
         try environment.write { (transaction) throws(StoreError) in
           try body(transaction)
-          for block in blocks { added += remember(block) }
+          for block in blocks where !block.transactions.isEmpty {
+            buckets.withLock { buckets in Self.insert(block, into: &buckets) { added.append($0) } }
+          }
           for number in due {
             let bucket: Bucket = buckets.withLock { $0[number] }
             try Self.write(bucket.sorted { $0.key.words.0 < $1.key.words.0 }, in: transaction)
@@ -99,7 +102,10 @@ final class TransactionIndex: Sendable {
         buckets.withLock { buckets in for hash in added { buckets[Self.bucket(of: hash)][hash] = nil } }
         throw error
       }
-      buckets.withLock { buckets in for number in due { buckets[number] = [:] } }
+      buckets.withLock { buckets in
+        // The next sweep probably brings as many entries again.
+        for number in due { buckets[number] = Bucket(minimumCapacity: buckets[number].count) }
+      }
       sweep = after
     }
   }
@@ -151,7 +157,7 @@ final class TransactionIndex: Sendable {
       guard let first = try Self.unindexedHeight(in: view) else { return }
       sweep.firstHeights = Array(repeating: first, count: Self.bucketCount)
       try Self.forEachUnindexedBlock(in: view) { block in
-        _ = Self.insert(block, into: &loaded)
+        Self.insert(block, into: &loaded) { _ in }
         sweep.owed += Self.weight(of: block)
       }
     }
@@ -176,18 +182,17 @@ final class TransactionIndex: Sendable {
     }
   }
 
-  private func remember(_ block: StoredBlock) -> [Digest] {
-    block.transactions.isEmpty ? [] : buckets.withLock { Self.insert(block, into: &$0) }
-  }
-
-  /// Returns the hashes that are new. A repeated transaction keeps its first place.
-  private static func insert(_ block: StoredBlock, into buckets: inout [Bucket]) -> [Digest] {
-    var added: [Digest] = []
-    for (hash, place) in entries(of: block) where buckets[bucket(of: hash)][hash] == nil {
-      buckets[bucket(of: hash)][hash] = place
-      added.append(hash)
+  /// Tells `added` the hashes that are new. A repeated transaction keeps its first place.
+  private static func insert(_ block: StoredBlock, into buckets: inout [Bucket], added: (Digest) -> Void) {
+    for (index, hash) in block.transactions.enumerated() {
+      let place: TransactionPlace = TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: index))
+      // Repetitions are rare, so one search and a correction cost less than two searches.
+      if let earlier = buckets[bucket(of: hash)].updateValue(place, forKey: hash) {
+        buckets[bucket(of: hash)][hash] = earlier
+      } else {
+        added(hash)
+      }
     }
-    return added
   }
 
   /// Moves the sweep on for a commit of this weight that ends at `last`, and returns the buckets that the commit writes.
@@ -205,12 +210,6 @@ final class TransactionIndex: Sendable {
     _ entries: [(key: Digest, value: TransactionPlace)], in transaction: Transaction
   ) throws(StoreError) {
     try transaction.put(.transactions, entries.map { ($0.key.bytes, $0.value.wireBytes) }, .unlessPresent)
-  }
-
-  private static func entries(of block: StoredBlock) -> [(key: Digest, value: TransactionPlace)] {
-    block.transactions.enumerated().map { index, hash in
-      (hash, TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: index)))
-    }
   }
 
   private static func weight(of block: StoredBlock) -> Int {
