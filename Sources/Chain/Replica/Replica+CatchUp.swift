@@ -145,7 +145,10 @@ extension Replica {
   /// The height that validators have reached, as far as those say so that are honest by their number; an observer that
   /// hears fewer believes those.
   var validatorHeight: Height {
-    max(finalHeight, catchUp.honest(f: role.isObserver ? min(committee.f, max(0, catchUp.told - 1)) : committee.f))
+    // Mostly nobody is ahead, and the tips need not be sorted.
+    guard catchUp.highest > finalHeight else { return finalHeight }
+    let faults: Int = role.isObserver ? min(committee.f, max(0, catchUp.told - 1)) : committee.f
+    return max(finalHeight, catchUp.honest(f: faults))
   }
 
   /// The height that the network has reached. Where no validator has room for this node, it knows that by its neighbours

@@ -207,16 +207,19 @@ extension Replica {
   private mutating func deliver(
     _ executed: ExecutedBlock, height: Height, isFast: Bool, into effects: inout [Effect]
   ) {
-    for (index, outcome) in executed.result.outcomes.enumerated() {
+    let outcomes: [TransactionOutcome] = executed.result.outcomes
+    for index in outcomes.indices {
+      // Only an outcome that a client of this node waits for is copied.
+      let hash: Digest = outcomes[index].hash
       counters.transactions &+= 1
-      if role.isObserver { follower.noteFinal(outcome.hash) }
-      guard let waiting = mempool.takeTickets(of: outcome.hash) else { continue }
+      if role.isObserver { follower.noteFinal(hash) }
+      guard let waiting = mempool.takeTickets(of: hash) else { continue }
       // ANSWER-1: an observer has no lane that remembers it.
-      if role.isObserver { mempool.release(outcome.hash) }
+      if role.isObserver { mempool.release(hash) }
       let receipt = Receipt(
-        transaction: outcome.hash, height: height,
+        transaction: hash, height: height,
         index: UInt32(truncatingIfNeeded: Mutant.has(.receiptOfNeighbour) ? index ^ 1 : index),
-        stateRoot: executed.stateRoot, outcome: outcome)
+        stateRoot: executed.stateRoot, outcome: outcomes[index])
       for ticket in waiting { effects.append(.receipt(ticket: ticket, receipt, isFast: isFast)) }
     }
   }

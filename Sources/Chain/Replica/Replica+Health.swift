@@ -32,7 +32,8 @@ extension Replica {
   /// RTT-3: the round trip between any two validators in each of the last sixteen seconds, oldest first. `Instant.max` is an
   /// unanswered echo, and nil a link of which neither endpoint has reported. Empty on an observer.
   public func linkSeconds(at now: Instant) -> [[[Instant?]]] {
-    index.map { peers.links.seconds(own: Int($0), at: now, least: roundTrips(of:)) } ?? []
+    guard let index else { return [] }
+    return peers.links.seconds(own: Int(index), at: now) { roundTrips(of: $0) }
   }
 
   /// Least round trips from a member of the committee to each one, in its order, as that member measured them; nil for itself

@@ -1,4 +1,5 @@
 // Access to what the parts of a replica own. Large values are lent with `_read`, so that reading one field copies nothing.
+// The accessors are transparent, because with ordinary inlining the compiler keeps a copy of the whole value for the call.
 
 public import Clearing
 public import Consensus
@@ -16,11 +17,11 @@ extension Replica {
   /// Names and addresses of the committee, in its order.
   public var members: [Validator] { peers.members }
 
-  @inlinable public var consensus: Consensus { @inline(__always) _read { yield ordering.consensus } }
-  @inlinable public var lanes: Lanes { @inline(__always) _read { yield ordering.lanes } }
-  @inlinable public var clearing: ClearingHouse { @inline(__always) _read { yield executor.clearing } }
-  @inlinable public var system: SystemState { @inline(__always) _read { yield executor.system } }
-  @inlinable public var tree: StateTree { @inline(__always) _read { yield executor.tree } }
+  @inlinable public var consensus: Consensus { @_transparent _read { yield ordering.consensus } }
+  @inlinable public var lanes: Lanes { @_transparent _read { yield ordering.lanes } }
+  @inlinable public var clearing: ClearingHouse { @_transparent _read { yield executor.clearing } }
+  @inlinable public var system: SystemState { @_transparent _read { yield executor.system } }
+  @inlinable public var tree: StateTree { @_transparent _read { yield executor.tree } }
 
   public var fallback: FallbackStatus { ordering.fallback }
 

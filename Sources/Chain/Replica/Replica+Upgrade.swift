@@ -27,12 +27,9 @@ extension Replica {
   mutating func declareVersion(at height: Height, _ now: Moment) {
     guard committee.protocolRules.schedulesUpgradesByTime, role.isValidator, !ordering.isLaneSuspended, !isBehind
     else { return }
-    // Each reading has a statement of its own, because the compiler would otherwise copy the house for every block.
-    let key = identity.key
-    let recorded = clearing.declaredVersion(of: key)
-    let inForce = clearing.protocolVersion
+    let recorded = clearing.declaredVersion(of: identity.key)
     let own = settings.newestVersion
-    let isAwaited = own > inForce && clearing.awaitsDeclarations
+    let isAwaited = own > clearing.protocolVersion && clearing.awaitsDeclarations
     guard declarations.takeTurn(toDeclare: own, recorded: recorded, isAwaited: isAwaited, at: now.monotonic)
     else { return }
     let bytes = identity.transaction(.declareVersion(own), random: height, at: now.wall)

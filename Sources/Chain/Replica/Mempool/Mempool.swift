@@ -126,8 +126,10 @@ struct Mempool {
     guard checked[hash] == nil, !verifying.contains(hash) else { return false }
     if isOwn {
       // All of them, so that none stays behind where one is missing.
-      let inputs: [TransactionInput] = batch.transactions.compactMap {
-        submitted.removeValue(forKey: TransactionCheck.hash(of: $0))
+      var inputs: [TransactionInput] = []
+      inputs.reserveCapacity(batch.transactions.count)
+      for bytes in batch.transactions {
+        if let input = submitted.removeValue(forKey: TransactionCheck.hash(of: bytes)) { inputs.append(input) }
       }
       // VER-2: the host may have checked them before this committee took over.
       if inputs.count == batch.transactions.count, inputs.allSatisfy({ $0.rules == rules }) {

@@ -75,7 +75,13 @@ struct ShareRepair {
 
   private func sharing(of keys: GroupKeys) -> Sharing {
     var sharing: Sharing =
-      sharings.first { $0.group.keys == keys } ?? Sharing(group: RepairGroup(chain: chain, keys: keys))
+      if let active, active.group.keys == keys {
+        active
+      } else if let next, next.group.keys == keys {
+        next
+      } else {
+        Sharing(group: RepairGroup(chain: chain, keys: keys))
+      }
     if !sharing.isHeld, let own, let share = keeper.share(of: keys.epoch) {
       sharing.isHeld = sharing.group.verify(share, of: own)
     }
@@ -124,7 +130,8 @@ struct ShareRepair {
   /// SHARE-4: gives up an attempt that cannot finish, and begins one if a share is missing and enough holders are there.
   mutating func request(seeds: SeedSource?, at now: Instant, into actions: inout [Action]) {
     expireAttempt(at: now)
-    guard attempt == nil, now >= nextAttemptAt, let own, let seeds else { return }
+    let lacksShare: Bool = active?.isHeld == false || next?.isHeld == false
+    guard lacksShare, attempt == nil, now >= nextAttemptAt, let own, let seeds else { return }
     let repairable: [RepairGroup] = sharings.filter { !$0.isHeld }.map(\.group).filter {
       helpers(for: $0, at: now).count >= Int($0.keys.threshold)
     }
