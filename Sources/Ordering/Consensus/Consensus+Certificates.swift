@@ -3,89 +3,94 @@
 import Primitives
 
 extension Consensus {
-  /// Gathers whatever certificates the tally of a view now supports.
+  /// Gathers whatever certificates the tally of a view now supports. Whoever completes one passes it on (CONS-8).
   mutating func formCertificates(in view: View, _ now: Moment, _ effects: inout [Effect]) {
-    guard let state = views[view] else { return }
-    // CONS-4: votes count for a block only while its leader-signed header is held.
-    for block in state.blocks where block.$header != nil {
-      if block.$finality == nil, !block.isFinal {
-        formOrder(view, block, state, now, &effects)
-      }
-      if block.$stateProof == nil { formState(view, block, state, now, &effects) }
-    }
-    // CONS-6: nullified.
-    if state.$nullification == nil {
-      if rules.isQuorum(state.count { $0.hasBallot(for: nil) }) {
-        complete(.nullification, view, nil, state.ballots(for: nil), now, &effects)
-      }
-    }
+    guard let place = views.place(of: view) else { return }
+    // All are formed before any is taken: while the state is being read, a certificate could only be entered into a copy.
+    for certificate in newCertificates(in: views.states[place]) { accept(certificate, completed: true, now, &effects) }
   }
 
-  private mutating func formOrder(
-    _ view: View, _ block: BlockState, _ state: ViewState, _ now: Moment, _ effects: inout [Effect]
-  ) {
-    let hash = block.hash
+  private func newCertificates(in state: ViewState) -> [Certificate] {
+    var formed: [Certificate] = []
+    // CONS-4: votes count for a block only while its leader-signed header is held.
+    for place in state.blocks.indices where state.blocks[place].$header != nil {
+      let hash = state.blocks[place].hash
+      let isNotarized = state.blocks[place].$notarization != nil
+      if state.blocks[place].$finality == nil, !state.blocks[place].isFinal,
+        let certificate = orderCertificate(for: hash, isNotarized: isNotarized, in: state)
+      {
+        formed.append(certificate)
+      }
+      if state.blocks[place].$stateProof == nil, let certificate = stateCertificate(for: hash, in: state) {
+        formed.append(certificate)
+      }
+    }
+    // CONS-6: nullified.
+    if state.$nullification == nil, rules.isQuorum(state.count { $0.hasBallot(for: nil) }) {
+      formed.append(complete(.nullification, state.view, nil, state.ballots(for: nil)))
+    }
+    return formed
+  }
+
+  private func orderCertificate(for hash: Digest, isNotarized: Bool, in state: ViewState) -> Certificate? {
     if rules.isFastQuorum(state.count { $0.$first?.value.block == hash }) {
       // CONS-7: fast final. Its votes are a notarization as well.
-      complete(.fastFinal, view, hash, state.firsts(for: hash), now, &effects)
+      return complete(.fastFinal, state.view, hash, state.firsts(for: hash))
     } else if rules.isQuorum(state.count { $0.$finalize?.value.block == hash }) {
       // CONS-8: final.
-      complete(.final, view, hash, state.finalizes(for: hash), now, &effects)
-    } else if block.$notarization == nil, rules.isQuorum(state.count { $0.hasBallot(for: hash) }) {
+      return complete(.final, state.view, hash, state.finalizes(for: hash))
+    } else if !isNotarized, rules.isQuorum(state.count { $0.hasBallot(for: hash) }) {
       // CONS-5: notarised.
-      complete(.notarization, view, hash, state.ballots(for: hash), now, &effects)
+      return complete(.notarization, state.view, hash, state.ballots(for: hash))
     }
+    return nil
   }
 
   /// CONS-8: the state is final when Q agree on the root.
-  private mutating func formState(
-    _ view: View, _ block: BlockState, _ state: ViewState, _ now: Moment, _ effects: inout [Effect]
-  ) {
-    let hash = block.hash
+  private func stateCertificate(for hash: Digest, in state: ViewState) -> Certificate? {
     let said = state.count { $0.$finalize?.value.block == hash || $0.$attest?.value.block == hash }
-    guard rules.isQuorum(said) else { return }
+    guard rules.isQuorum(said) else { return nil }
     var roots: [Digest] = []
     for voter in state.voters {
       for box in [voter.$finalize, voter.$attest] {
-        if let vote = box?.value, vote.block == block.hash, !roots.contains(vote.stateRoot) {
+        if let vote = box?.value, vote.block == hash, !roots.contains(vote.stateRoot) {
           roots.append(vote.stateRoot)
         }
       }
     }
     for root in roots {
-      let votes = state.stateVotes(for: block.hash, root: root)
-      guard rules.isQuorum(votes.count) else { continue }
-      return complete(.state, view, block.hash, root: root, votes, now, &effects)
+      let votes = state.stateVotes(for: hash, root: root)
+      if rules.isQuorum(votes.count) { return complete(.state, state.view, hash, root: root, votes) }
     }
+    return nil
   }
 
-  /// CONS-8: whoever completes a certificate passes it on.
-  private mutating func complete(
-    _ kind: CertificateKind, _ view: View, _ block: Digest?, root: Digest = .zero, _ votes: [Vote], _ now: Moment,
-    _ effects: inout [Effect]
-  ) {
+  private func complete(
+    _ kind: CertificateKind, _ view: View, _ block: Digest?, root: Digest = .zero, _ votes: [Vote]
+  ) -> Certificate {
     let certificate = Certificate(
       kind, epoch: committee.epoch, view: view, block: block, stateRoot: root, votes: votes)
     invariant(
       certificate.isWellFormed(committee: committee),
       "CONS-5 to CONS-8: a certificate has a quorum of distinct voters, with votes of the kinds that it counts")
-    accept(certificate, completed: true, now, &effects)
+    return certificate
   }
 
   /// True if this certificate would tell us anything: asked before its signatures are looked at.
   func isNews(_ certificate: Certificate) -> Bool {
     guard certificate.view > head.view else { return false }
-    guard let state = views[certificate.view] else { return true }
-    guard let hash = certificate.block else { return state.$nullification == nil }
+    guard let state = views.place(of: certificate.view) else { return true }
+    guard let hash = certificate.block else { return views.states[state].$nullification == nil }
+    let blocks = views.states[state].blocks
     // With at most f faults a handful of blocks of a view can be certified; with more, they must not fill the memory.
-    guard let block = state.block(hash) else {
-      return state.blocks.count { $0.$notarization != nil } < ConsensusLimits.headersPerView + 8 * committee.n
+    guard let place = views.states[state].place(of: hash) else {
+      return blocks.count { $0.$notarization != nil } < ConsensusLimits.headersPerView + 8 * committee.n
     }
     switch certificate.kind {
-    case .notarization: return block.$notarization == nil
+    case .notarization: return blocks[place].$notarization == nil
     case .nullification: return false
-    case .fastFinal, .final: return block.$finality == nil && !block.isFinal
-    case .state: return block.$stateProof == nil
+    case .fastFinal, .final: return blocks[place].$finality == nil && !blocks[place].isFinal
+    case .state: return blocks[place].$stateProof == nil
     }
   }
 
@@ -127,7 +132,7 @@ extension Consensus {
         if certificate.provesFinality && block.$finality == nil { block.finality = certificate }
         if certificate.kind == .state { block.stateProof = certificate }
       }
-      if held(hash)?.$proposal == nil { want(hash, certificate.view) }
+      if !holdsProposal(hash) { want(hash, certificate.view) }
     } else {
       views.update(certificate.view) { $0.nullification = certificate }
     }

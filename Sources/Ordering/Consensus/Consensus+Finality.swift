@@ -42,7 +42,7 @@ extension Consensus {
     var currentView = target.view
     while current != lastFinal.hash {
       if let gap = finalityGap, gap.top == current, gap.lastFinal == lastFinal.hash,
-        held(gap.missing.hash)?.$proposal == nil
+        !holdsProposal(gap.missing.hash)
       {
         (current, currentView) = gap.missing
       }

@@ -62,7 +62,7 @@ extension Consensus {
     }
     if isFinal, !self.isFinal(hash), header.view < lastFinal.view {
       // Catch-up went past it to a void block, so it was never made final here. Its Attest is still needed.
-      if held(hash)?.$proposal == nil { store(Self.provenProposal(proposal, committee, scheme), hash, now) }
+      if !holdsProposal(hash) { store(Self.provenProposal(proposal, committee, scheme), hash, now) }
       views.update(header.view, block: hash) { block in
         (block.isFinal, block.validateAsked, block.notarizedTold) = (true, true, true)
         block.root = root

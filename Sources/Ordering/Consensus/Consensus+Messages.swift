@@ -59,7 +59,7 @@ extension Consensus {
     guard header.view <= view + ConsensusLimits.viewWindow, fetch != nil || peer == header.leader else { return }
     let known = held(hash)
     guard known?.$proposal == nil else { return }
-    let headers = views[header.view]?.headers ?? 0
+    let headers = views.place(of: header.view).map { views.states[$0].headers } ?? 0
     guard fetch != nil || known?.$header != nil || headers < ConsensusLimits.headersPerView else { return }
     let isVerified = known?.$header != nil || Mutant.has(.headerUnverified)
     guard isVerified || proposal.signedHeader.verify(hash: hash, committee: committee, scheme: scheme) else {
@@ -105,8 +105,10 @@ extension Consensus {
 
   /// CONS-4: two headers in one view prove that its leader is Byzantine; everybody must know both.
   private mutating func noteEvidence(in view: View, _ effects: inout [Effect]) {
-    guard let state = views[view], state.$evidence == nil, state.blocks.count > 1 else { return }
-    let headers = state.blocks.filter(\.isOrdinary).compactMap(\.header).filter { $0.signature != .zero }.prefix(2)
+    guard let place = views.place(of: view), views.states[place].$evidence == nil, views.states[place].blocks.count > 1
+    else { return }
+    let blocks = views.states[place].blocks
+    let headers = blocks.filter(\.isOrdinary).compactMap(\.header).filter { $0.signature != .zero }.prefix(2)
     guard headers.count == 2, let a = headers.first, let b = headers.last else { return }
     publish(.headers(a, b), &effects)
   }
@@ -199,7 +201,7 @@ extension Consensus {
       delay.add(now.monotonic - received.monotonic, leader: committee.leader(of: vote.view))
     }
     // CONS-4: the voter must have the header.
-    if let block = vote.block, held(block)?.$header == nil {
+    if let block = vote.block, !holdsHeader(block) {
       want(block, vote.view, content: false, from: peer)
     }
   }

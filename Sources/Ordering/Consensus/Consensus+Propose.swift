@@ -38,8 +38,8 @@ extension Consensus {
   /// CONS-2, ASYNC-1: this node is the scheduled leader, and has neither proposed, voted nor chosen an election.
   private var mayLead: Bool {
     guard committee.leader(of: view) == index, mayVote(in: view), !prefersElection else { return false }
-    let state: ViewState? = views[view]
-    return state?.proposed == nil && !(state?.isCertified ?? false) && !hasVoted(in: view)
+    guard let place = views.place(of: view) else { return true }
+    return views.states[place].proposed == nil && !views.states[place].isCertified && !hasVoted(in: view)
   }
 
   mutating func proposeIfDue(_ now: Moment, _ effects: inout [Effect]) {

@@ -57,7 +57,7 @@ extension Consensus {
   public var parentCandidate: Digest? { parent(for: view) }
 
   /// CONS-14: no block can be proposed in the current view before the clocks have passed this time.
-  public var parentTime: Timestamp { (parent(for: view).flatMap(header) ?? lastFinal.header).timestamp }
+  public var parentTime: Timestamp { (parent(for: view).flatMap { header($0) } ?? lastFinal.header).timestamp }
 
   /// A certificate of a view >= `view` - 1: proof that `view` was entered. The highest one held.
   public func entryCertificate(of view: View) -> Certificate? {
@@ -66,6 +66,16 @@ extension Consensus {
   }
 
   func held(_ hash: Digest) -> BlockState? { place(of: hash).map { views.states[$0.state].blocks[$0.block] } }
+
+  /// Whether the block's signed header is held. Unlike `held`, it copies nothing.
+  func holdsHeader(_ hash: Digest) -> Bool {
+    place(of: hash).map { views.states[$0.state].blocks[$0.block].$header != nil } ?? false
+  }
+
+  /// The same for its proposal.
+  func holdsProposal(_ hash: Digest) -> Bool {
+    place(of: hash).map { views.states[$0.state].blocks[$0.block].$proposal != nil } ?? false
+  }
 
   /// Where a block is held, to read a part of it there.
   private func place(of hash: Digest) -> (state: Int, block: Int)? {

@@ -110,7 +110,7 @@ extension Consensus {
     guard let state = views[view] else { return }
     for voter in state.voters {
       for vote in voter.all {
-        if let block = vote.block, held(block)?.$header == nil {
+        if let block = vote.block, !holdsHeader(block) {
           want(block, view, content: false, from: vote.voter)
         }
       }

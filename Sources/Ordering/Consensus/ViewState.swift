@@ -241,7 +241,10 @@ struct ViewTable: Sendable {
   /// Takes out the views below `view` and says which blocks they had.
   mutating func prune(below view: View) -> [Digest] {
     let count = lowerBound(view)
-    let hashes = states[..<count].flatMap { $0.blocks.map(\.hash) }
+    var hashes: [Digest] = []
+    for state in 0..<count {
+      for block in states[state].blocks.indices { hashes.append(states[state].blocks[block].hash) }
+    }
     states.removeFirst(count)
     return hashes
   }

@@ -79,8 +79,8 @@ extension Lanes {
       let held: UInt64 = max(ordered, lanes[lane].chain.tip.sequence)
       guard lanes[lane].proof?.point.sequence ?? 0 <= held, held - ordered <= 4 else { return nil }
       for before in ordered..<held {
-        guard let point = lanes[lane].chain.point(at: before + 1), let batch = lanes[lane].chain[point.hash]?.batch,
-          test(batch)
+        guard let point = lanes[lane].chain.point(at: before + 1), let next = lanes[lane].chain[point.hash],
+          test(next.batch)
         else { return nil }
       }
       if held > ordered { count += 1 }

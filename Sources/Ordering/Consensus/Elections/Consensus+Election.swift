@@ -10,7 +10,8 @@ extension Consensus {
   public var isInFallback: Bool {
     guard elections.holdsShare else { return false }
     // A certificate does not tell whether its block was elected, so it counts only together with the header.
-    let newer: Header? = highestFinalView > lastFinal.view ? $highestFinal?.value.block.flatMap(header) : nil
+    var newer: Header?
+    if highestFinalView > lastFinal.view, let hash = $highestFinal?.value.block { newer = header(hash) }
     let rules: ProtocolRules = committee.protocolRules
     return elections.policy.isInFallback(
       in: view, highestFinalView: newer?.view ?? lastFinal.view,
