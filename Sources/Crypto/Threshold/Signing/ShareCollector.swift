@@ -76,6 +76,8 @@ public struct ShareCollector: Sendable {
   private typealias Slot = Dictionary<Digest, Gathered>.Index
 
   private var blocks: [Digest: Gathered] = [:]
+  /// The prepared ones of `blocks` that `missing` has not dealt with yet. They are few, so it need not go through all.
+  private var awaited: [Digest] = []
   /// Each validator's shares from `hold`, oldest first.
   private var early: [[(block: Digest, share: Share)]]
   /// The group key hardly ever changes, so its multiples are kept.
@@ -130,6 +132,7 @@ public struct ShareCollector: Sendable {
       let slot = open(block, statement.view)
     else { return }
     blocks.values[slot].begin(Subject(statement: statement, plan: plan, keys: keys, isFair: isFair), session: session)
+    if !awaited.contains(block) { awaited.append(block) }
     for sender in early.indices {
       guard let place = early[sender].firstIndex(where: { $0.block == block && $0.share.view == statement.view })
       else { continue }
@@ -202,8 +205,14 @@ public struct ShareCollector: Sendable {
   /// Signers of fair plans at or below a view who sent no share; each told once.
   public mutating func missing(through view: View) -> [Participant] {
     var open: [(view: View, block: Digest, missing: [Participant])] = []
-    for block in keys(where: { $0.view <= view && !$0.isDone && !$0.isCounted }) {
-      guard let gathered = blocks[block], let subject = gathered.subject else { continue }
+    var later: [Digest] = []
+    for block in awaited {
+      guard let gathered = blocks[block], !gathered.isDone, !gathered.isCounted, let subject = gathered.$subject?.value
+      else { continue }
+      guard gathered.view <= view else {
+        later.append(block)
+        continue
+      }
       blocks[block]?.isCounted = true
       guard subject.isFair else { continue }
       let missing = subject.plan.entries.map(\.participant).filter { one in
@@ -211,17 +220,16 @@ public struct ShareCollector: Sendable {
       }
       open.append((gathered.view, block, missing))
     }
+    awaited = later
     open.sort { ($0.view, $0.block) < ($1.view, $1.block) }
     return open.flatMap(\.missing)
   }
 
   /// Forgets views at or below this one.
   public mutating func forget(through view: View) {
-    for block in keys(where: { $0.view <= view }) { blocks[block] = nil }
-  }
-
-  /// Reads the rounds in place: iterating over the dictionary would copy each one.
-  @inline(__always) private func keys(where isWanted: (borrowing Gathered) -> Bool) -> [Digest] {
-    blocks.indices.compactMap { isWanted(blocks.values[$0]) ? blocks.keys[$0] : nil }
+    // By index, because iterating over the dictionary would copy each round.
+    let old: [Digest] = blocks.indices.compactMap { blocks.values[$0].view <= view ? blocks.keys[$0] : nil }
+    for block in old { blocks[block] = nil }
+    awaited.removeAll { old.contains($0) }
   }
 }
