@@ -20,6 +20,7 @@ import distant_links  # noqa: E402
 import etcd_puts  # noqa: E402
 import house_store  # noqa: E402
 import idle_growth  # noqa: E402
+import interface_timings  # noqa: E402
 import loads  # noqa: E402
 import measure  # noqa: E402
 import pacing  # noqa: E402
@@ -29,6 +30,7 @@ import predictions  # noqa: E402
 import price_age  # noqa: E402
 import replacement  # noqa: E402
 import scrub  # noqa: E402
+import stored_traffic  # noqa: E402
 import systems  # noqa: E402
 import table  # noqa: E402
 import vault_costs  # noqa: E402
@@ -83,6 +85,18 @@ class TableTests(unittest.TestCase):
                 samples |= {(f"{figure}On", "new"): [value], (f"{figure}NoFallback", "new"): [1000]}
             self.assertEqual([table.judge(target, samples).is_met for target in targets], [is_met] * 3)
 
+    def test_the_clients_have_limits_that_need_no_other_system(self) -> None:
+        targets = table.select(["asyncio", "export", "backup", "interfaces"], ["limits"])
+        self.assertEqual(
+            [(target.value[0], target.baseline, target.bound, float(target.limit)) for target in targets],
+            [
+                ("asyncioOrders", ("single", "new"), ">=", 0.3),
+                ("exportedRows", ("storedSingle", "new"), ">=", 8),
+                ("backedUpOrders", ("storedSingle", "new"), ">=", 8),
+                *((f"{name}.large", (f"{name}.new", "new"), "<=", 2) for name in ("statement", "ownTrades", "ledger")),
+            ],
+        )
+
     def test_a_missing_or_zero_sample_is_an_error(self) -> None:
         for new in ([], [3, 0, 3], [float("nan")]):
             with self.assertRaises(ValueError):
@@ -91,8 +105,8 @@ class TableTests(unittest.TestCase):
     def test_a_row_needs_only_its_own_figures(self) -> None:
         self.assertEqual(table.needed([target("crowded")]), {("crowded", "new"), ("single", "new")})
 
-    def test_a_figure_may_be_a_tenth_worse_than_in_the_previous_release(self) -> None:
-        for row, within, beyond in (("single", 900, 899), ("validators13", 1100, 1101)):
+    def test_single_orders_must_beat_the_previous_release_and_other_figures_may_be_a_tenth_worse(self) -> None:
+        for row, within, beyond in (("single", 1400, 1399), ("batch", 900, 899), ("validators13", 1100, 1101)):
             (check,) = table.select([row], ["0.6.0"])
             for value, is_met in ((within, True), (beyond, False)):
                 samples = {check.value: [value], (check.value[0], "previous"): [1000]}
@@ -100,6 +114,7 @@ class TableTests(unittest.TestCase):
 
     def test_the_fourth_and_the_previous_release_have_every_row_and_need_no_other_system(self) -> None:
         rows = set(table.ROWS) - {"etcd", "interval", "pages", "python", "relayer", "scrub"}
+        rows -= {"asyncio", "backup", "export", "interfaces"}
         for release, name in (("0.4.0", "fourth"), ("0.6.0", "previous")):
             targets = table.select(table.ROWS, [release])
             self.assertEqual({target.row for target in targets}, rows)
@@ -147,20 +162,20 @@ class TableTests(unittest.TestCase):
         wanted = table.needed(table.TARGETS) | page.needed(page_tables.TABLES)
         executables = {system: Path(system) for _, system in wanted} | {"h2load": Path("h2load")}
         session = measure.Session(executables, Path(), 1, wanted, Path())
+        mocked = ("devnet", "etcd", "script_figures", "ledger_bytes")
         with (
             mock.patch("measure.say"),
-            mock.patch("systems.devnet"),
-            mock.patch("systems.etcd"),
+            mock.patch.multiple("systems", **dict.fromkeys(mocked, mock.DEFAULT)),
             mock.patch("etcd_puts.PutLoad"),
             mock.patch("scrub.switched"),
-            mock.patch("systems.script_figures"),
             mock.patch.object(session, "bench") as bench,
-            mock.patch("systems.ledger_bytes"),
             mock.patch("time.sleep"),
             mock.patch("idle_growth.measure", return_value=[1.0, 1.0, 1.0]),
             mock.patch("measure.number", str),
             mock.patch("loads.max", create=True, return_value=1.0),
             mock.patch("relaying.linked"),
+            mock.patch.multiple("stored_traffic", backup_seconds=mock.DEFAULT, exported_rows_per_second=mock.DEFAULT),
+            mock.patch("interface_timings.samples_of", return_value=dict.fromkeys(interface_timings.FIGURES, [1.0])),
             mock.patch("cancel_parts.samples_of", return_value=defaultdict(lambda: [1.0])),
             mock.patch("replacement.measure", lambda _, __, case: dict.fromkeys(case.figures, 1.0)),
             mock.patch("predictions.measure", return_value=dict.fromkeys(predictions.FIGURES, [1.0])),
@@ -195,6 +210,7 @@ class TableTests(unittest.TestCase):
         measured |= {form.figure for form in etcd_puts.FORMS}
         measured |= {figure for case in replacement.CASES for figure in case.figures}
         measured |= {"requoteCores", "requotes", "idleGrowth", *predictions.FIGURES, *vault_costs.FIGURES}
+        measured |= {"asyncioOrders", *stored_traffic.FIGURES, *interface_timings.FIGURES}
         measured |= {figure for part in cancel_parts.PARTS.values() for figure, _ in part.keys}
         # These come with a run that other figures need.
         unused = {"busy.processor", "busy.p50", "light.p50", "relayed.p50", "unrelayed.p50", "unattackedP99"}

@@ -70,7 +70,7 @@ def parse_options() -> argparse.Namespace:
         "--disk-seconds",
         type=int,
         metavar="S",
-        help="length of the loads that measure a ledger's growth, for a rough figure (default: 45 or 60)",
+        help="length of the loads that fill a ledger, for a rough figure (default: 20 to 60)",
     )
     parser.add_argument(
         "--new",

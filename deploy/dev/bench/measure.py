@@ -12,12 +12,14 @@ from pathlib import Path
 import cancel_parts
 import etcd_puts
 import idle_growth
+import interface_timings
 import loads
 import predictions
 import price_age
 import relaying
 import replacement
 import scrub
+import stored_traffic
 import systems
 import vault_costs
 from loads import Growth, House, Network, Phase, Report
@@ -51,7 +53,7 @@ class Session:
     accounts: int = systems.HOUSE_ACCOUNTS
     # Whether the checkout takes over the previous release's houses, instead of opening its own.
     upgrades_houses: bool = False
-    # In place of the usual lengths of the loads that measure a ledger's growth.
+    # In place of the usual lengths of the loads that fill a ledger.
     disk_seconds: int | None = None
     # What the checkout did wrong without spoiling a figure. It fails the command once the table is printed.
     failures: list[str] = field(default_factory=list)
@@ -68,6 +70,8 @@ class Session:
             [
                 *on(loads.FOUR, "old", "fourth", "previous", "new"),
                 *(partial(self.measure_etcd, form) for form in etcd_puts.FORMS),
+                self.measure_asyncio,
+                self.measure_stored_traffic,
                 *on(loads.SPREAD, *CURRENT),
                 *on(loads.SIGNERS, *CURRENT),
                 *on(loads.CROWDED, *CURRENT),
@@ -116,7 +120,8 @@ class Session:
     def measure_once(self, rounds: int = 5) -> None:
         """The measurements that give several samples in one run."""
         cancels = [partial(self.measure_cancels, part, rounds) for part in cancel_parts.PARTS.values()]
-        self.take_turns(0, [self.measure_scrub, self.measure_predictions, self.measure_vault, *cancels])
+        interfaces = partial(self.measure_interfaces, rounds)
+        self.take_turns(0, [self.measure_scrub, self.measure_predictions, self.measure_vault, interfaces, *cancels])
 
     def take_turns(self, index: int, steps: list[Step]) -> None:
         """Every other round is reversed, so that drift favours no system."""
@@ -146,10 +151,7 @@ class Session:
         words = [f"--accounts={accounts}", f"--phases={phases}", *house.options.split(), f"--houses={self.houses}"]
         if system == "new" and self.upgrades_houses and house.accounts is None:
             words.append(f"--opened-by={self.executables['previous']}")
-        name = f"{system}, house.sh {' '.join(words)}"
-        say(f"  {name}")
-        report = systems.script_figures("house.sh", self.executables[system], self.directory, *words)
-        self.reports.append({"run": name, "report": report})
+        report = self.script("house.sh", *words, system=system)
         # The run has further figures, which another row or the page may want later.
         found = [figure for figure in house.figures if figure in report or f"{house.name}.{figure}" in figures]
         self.record(house.name, system, {f"{house.name}.{figure}": report[figure] for figure in found})
@@ -159,10 +161,36 @@ class Session:
     def measure_requotes(self) -> None:
         if not self.due(["requoteCores"]):
             return
-        say("  new, requote.sh")
-        report = systems.script_figures("requote.sh", self.executables["new"], self.directory)
-        self.reports.append({"run": "new, requote.sh", "report": report})
+        report = self.script("requote.sh")
         self.record("Python", "new", {"requoteCores": report["cores"], "requotes": report["optionsPerSecond"]})
+
+    def measure_asyncio(self) -> None:
+        if self.due(["asyncioOrders"]):
+            self.record("Python", "new", {"asyncioOrders": self.script("python-orders.sh")["ordersPerSecond"]})
+
+    def measure_stored_traffic(self) -> None:
+        """A backup after saturated single orders, and then an export after further trades in batches."""
+        if not self.due(stored_traffic.FIGURES):
+            return
+        name, executable = "new, a backup and an export", self.executables["new"]
+        say(f"  {name}")
+        with self.devnet() as directory:
+            load = partial(self.bench, name, "new", loads.report_faults, f"--dir={directory}")
+            report = load("--only=single", f"--seconds={self.disk_seconds or stored_traffic.SINGLE_SECONDS}")
+            time.sleep(COMMIT_SECONDS)
+            backed_up = report["actions"] / stored_traffic.backup_seconds(executable, directory)
+            load("--only=batch")
+            time.sleep(COMMIT_SECONDS)
+            exported = stored_traffic.exported_rows_per_second(executable, directory)
+        values = (loads.load("transactionsPerSecond")(report), backed_up, exported)
+        self.record("a second", "new", dict(zip(stored_traffic.FIGURES, values, strict=True)))
+
+    def measure_interfaces(self, rounds: int) -> None:
+        if self.due(interface_timings.FIGURES):
+            words = [f"--rounds={rounds}", f"--accounts={self.accounts}", f"--houses={self.houses}"]
+            report = self.script("interfaces.sh", *words)
+            self.failures += report["failures"]
+            self.record_all(interface_timings.samples_of(report))
 
     def measure_network(self, network: Network, system: str) -> None:
         phases = [phase for phase in network.phases if self.due(phase.figures, system)]
@@ -222,13 +250,9 @@ class Session:
         if not any(self.due([figure], system) for figure, system in part.keys):
             return
         words = [f"--only={part.name}", f"--rounds={rounds}"]
-        name = f"new, cancels.sh {' '.join(words)}"
-        say(f"  {name}")
         if "previous" in self.executables:
             words.append(f"--baseline={self.executables['previous']}")
-        report = systems.script_figures("cancels.sh", self.executables["new"], self.directory, *words)
-        self.reports.append({"run": name, "report": report})
-        samples = cancel_parts.samples_of(report)
+        samples = cancel_parts.samples_of(self.script("cancels.sh", *words))
         self.samples.update({key: samples[key] for key in part.keys})
 
     def measure_vault(self) -> None:
@@ -279,6 +303,13 @@ class Session:
     def devnet(self) -> contextlib.AbstractContextManager[Path]:
         """Four validators of the checkout."""
         return systems.devnet(self.executables["new"], self.directory)
+
+    def script(self, script: str, *words: str, system: str = "new") -> Report:
+        name = " ".join([f"{system}, {script}", *words])
+        say(f"  {name}")
+        report = systems.script_figures(script, self.executables[system], self.directory, *words)
+        self.reports.append({"run": name, "report": report})
+        return report
 
     def run_phase(self, phase: Phase, where: str, system: str, *arguments: str) -> dict[str, float]:
         name, runner = f"{system}, {where}, {phase.title}", phase.runner(system)

@@ -46,6 +46,10 @@ def against_baseline(name: str) -> Cell:
     return Ratio(name, name, "previous")
 
 
+def against_new_network(name: str) -> Cell:
+    return Ratio(f"{name}.large", f"{name}.new", show=rounded)
+
+
 def side_by_side(heading: str, prefixes: Mapping[str, str], rows: Mapping[str, Callable[[str], Cell]]) -> Table:
     """Each column has the figures of cancels.sh whose names begin with its prefix."""
     cells = {title: tuple(cell(f"cancels.{prefix}") for prefix in prefixes.values()) for title, cell in rows.items()}
@@ -149,6 +153,18 @@ TABLES: dict[str, Table] = {
             "From keys that were never seen": Ratio("unknown", "libsodium", show=rounded),
         },
         "Multiple of libsodium's speed",
+    ),
+    "interfaces": single_column(
+        "Through the clients",
+        {
+            "Orders from one `asyncio` process, against single orders": Ratio("asyncioOrders", "single"),
+            "Rows of `export trades`, against single orders": Ratio("exportedRows", "storedSingle", show=rounded),
+            "A backup's speed, against the single orders in it": Ratio("backedUpOrders", "storedSingle", show=rounded),
+            "An idle account's statement, large network against new": against_new_network("statement"),
+            "Its own trades, through ccxt": against_new_network("ownTrades"),
+            "Its ledger, through ccxt": against_new_network("ledger"),
+        },
+        "Ratio",
     ),
     "faults": single_column(
         "At 200 orders a second",

@@ -57,14 +57,16 @@ def improved(row: str, title: str, figure: str, limit: str) -> Target:
 
 
 def with_previous_release(*targets: Target) -> tuple[Target, ...]:
-    """Every figure that is compared with 0.4.0 is also compared with the previous release."""
+    """Every figure that is compared with 0.4.0 is also compared with the previous release, unless it is already."""
 
     def against_previous(target: Target) -> Target:
         figure = target.value[0]
         within_noise = 1 - NOISE if target.bound == ">=" else 1 + NOISE
         return replace(target, baseline=(figure, "previous"), limit=within_noise)
 
-    return targets + tuple(against_previous(target) for target in targets if target.against == RELEASES["fourth"])
+    compared = {target.value for target in targets if target.against == RELEASES["previous"]}
+    others = (target for target in targets if target.against == RELEASES["fourth"] and target.value not in compared)
+    return targets + tuple(map(against_previous, others))
 
 
 def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
@@ -81,6 +83,10 @@ def against_own(row: str, title: str, figure: str, other: str, bound: Literal[">
 
 def against_no_fallback(title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
     return Target("fallback", title, (f"{figure}On", "new"), (f"{figure}NoFallback", "new"), bound, limit)
+
+
+def against_new_network(title: str, figure: str) -> Target:
+    return against_own("interfaces", title, f"{figure}.large", f"{figure}.new", "<=", Fraction(2))
 
 
 def at_most(row: str, title: str, figure: str, limit: int) -> Target:
@@ -136,6 +142,7 @@ TARGETS: tuple[Target, ...] = with_previous_release(
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
     Target("etcd", "  against etcd, 128 connections", ("single", "new"), ("separatePuts", "etcd"), ">=", Fraction(1)),
     Target("etcd", "  against etcd, 3 shared ones", ("single", "new"), ("sharedPuts", "etcd"), ">=", Fraction(1)),
+    Target("single", "single-action transactions/s", ("single", "new"), ("single", "previous"), ">=", Fraction(7, 5)),
     against_release("batch", "actions/s, 64 a transaction", "batch", ">=", Fraction(3)),
     against_release("held1000", "p50 at 1,000 tx/s, ms", "p50At1000", "<=", THIRD),
     against_release("held1000", "p99 at 1,000 tx/s, ms", "p99At1000", "<=", THIRD),
@@ -186,6 +193,12 @@ TARGETS: tuple[Target, ...] = with_previous_release(
     against_own("gateway", "tx/s, gateway against direct", "gateway", "direct", ">=", Fraction(7, 10)),
     Target("python", "Python: cores for 1,450 requotes/s", ("requoteCores", "new"), None, "<=", Fraction(1, 2)),
     Target("python", "  options requoted/s", ("requotes", "new"), None, ">=", Fraction(1450)),
+    against_own("asyncio", "asyncio orders/s against the node", "asyncioOrders", "single", ">=", Fraction(3, 10)),
+    against_own("export", "exported trades/s against orders/s", "exportedRows", "storedSingle", ">=", Fraction(8)),
+    against_own("backup", "orders/s backed up against traded", "backedUpOrders", "storedSingle", ">=", Fraction(8)),
+    against_new_network("idle statement, large/new, ms", "statement"),
+    against_new_network("  own trades, ms", "ownTrades"),
+    against_new_network("  ledger, ms", "ledger"),
     against_second("venue", "cancel p50, 50 subscribers, ms", "cancelP50", "<=", Fraction(1, 10)),
     against_second("venue", "cancel p99, 50 subscribers, ms", "cancelP99", "<=", Fraction(1, 5)),
     against_second("venue", "instrument lists/processor-second", "instruments", ">=", Fraction(30)),
