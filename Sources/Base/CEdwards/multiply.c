@@ -124,7 +124,7 @@ INLINE void comb(combed_term *term, const addend *table, int teeth, const uint8_
       unsigned negative = signs[column] < entries;
       const addend *entry = &table[(signs[column] ^ -negative) & (entries - 1)];
       // A table is seldom in the nearest cache, and these loads can all overlap.
-      for (size_t offset = 0; offset < sizeof *entry; offset += 64) __builtin_prefetch((const char *)entry + offset);
+      prefetch_addend(entry);
       term->entries[column][block] = (step){entry, 0, negative};
     }
   }

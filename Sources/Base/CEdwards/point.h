@@ -11,6 +11,11 @@ typedef edwards_addend addend;
 extern const field edwards_d, edwards_twice_d, edwards_root_of_minus_one;
 extern const addend edwards_neutral_addend;
 
+/// Asks the processor to load an addend into its cache.
+INLINE void prefetch_addend(const addend *q) {
+  for (size_t offset = 0; offset < sizeof *q; offset += 64) __builtin_prefetch((const char *)q + offset);
+}
+
 void edwards_prepare(addend *out, const point *p);
 /// Adds `q` to `p`, or subtracts it.
 void edwards_accumulate(point *p, const addend *q, bool subtract);
