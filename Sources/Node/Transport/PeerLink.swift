@@ -20,7 +20,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
     var messages: [[UInt8]] = []
     /// The answer of the handshake. The session has it written, unless it has no use for the connection any more.
     var reply: [UInt8] = []
-    /// Nil until the handshake has shown who the other side is.
+    /// Set in the one arrival with which the handshake shows who the other side is.
     var remote: (key: AgreementPublicKey, payload: [UInt8])?
     /// The other side has proven that it is there now.
     var isConfirmed: Bool = false
@@ -35,14 +35,17 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
 
   let channel: any NIOCore.Channel
   private let loops: PeerLoops
-  /// Set while the link is in its channel's pipeline, like `context`.
+  /// Set while the link is in its channel's pipeline, like `context` and `socket`.
   private var session: PeerSession?
   private var context: ChannelHandlerContext?
+  private var socket: ChannelSocket?
   /// Nil while an accepted connection waits for its admission. Nothing is read until then.
   private var secure: SecureChannel?
-  /// Buffers of the last write, kept for their memory unless they are large.
+  private var hasReportedRemote: Bool = false
+  /// The buffer of the last write, kept for its memory unless it is large.
   private var sealed: [UInt8] = []
-  private var outgoing: ByteBuffer = ByteBuffer()
+  /// The channel has been given bytes that the socket did not take, and may still hold some. No write may overtake them.
+  private var isQueueing: Bool = false
   private var windowUsed: Int = 0
   private var isReadHeld: Bool = false
   private var isOver: Bool = false
@@ -71,6 +74,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
+    socket = ChannelSocket(channel)
     tellSession { $0.linkOpened() }
     if context.channel.isActive { begin() }
   }
@@ -118,6 +122,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
   func handlerRemoved(context: ChannelHandlerContext) {
     tellSession { $0.linkRemoved() }
     self.context = nil
+    socket = nil
     session = nil
   }
 
@@ -140,14 +145,17 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
       isGarbled = true
       return fail("\(error)")
     }
-    if secure?.isEstablished == true, let key = secure?.remoteKey {
+    if !hasReportedRemote, secure?.isEstablished == true, let key = secure?.remoteKey {
+      hasReportedRemote = true
       arrival.remote = (key, secure?.remotePayload ?? [])
     }
     arrival.isConfirmed = secure?.isConfirmed == true
-    if !loops.toSessions.isDirect {
+    if loops.toSessions.isDirect {
+      session?.take(arrival)
+    } else {
       windowUsed += buffer.readableBytes + (1 + arrival.messages.count) * Self.overheadBytes
+      tellSession { [arrival] in $0.take(arrival) }
     }
-    tellSession { [arrival] in $0.take(arrival) }
   }
 
   func read(context: ChannelHandlerContext) {
@@ -185,17 +193,15 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
   /// Writes bytes that are encrypted already.
   func write(_ bytes: [UInt8]) {
     guard !bytes.isEmpty, !isOver else { return }
-    // Normally the channel has released the buffer by now, and its memory is used again. A write that has to queue must not
-    // take a large buffer with it, or a slow reader would pin far more memory than its backlog.
-    if outgoing.capacity > Self.keptBytesMax || !channel.isWritable { outgoing = ByteBuffer() }
-    outgoing.clear()
-    bytes.withUnsafeBytes { _ = outgoing.writeBytes($0) }
-    context?.writeAndFlush(NIOAny(outgoing), promise: nil)
+    if isQueueing { isQueueing = queuedBytes > 0 }
+    let sent = isQueueing ? 0 : bytes.withUnsafeBytes { socket?.send($0) ?? 0 }
+    guard sent < bytes.count else { return }
+    isQueueing = true
+    context?.writeAndFlush(NIOAny(ByteBuffer(bytes: bytes[sent...])), promise: nil)
   }
 
   /// Bytes that the socket has not taken yet. Below the channel's high-water mark they count as none.
-  private var backlog: Int {
-    guard !channel.isWritable else { return 0 }
-    return (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
-  }
+  private var backlog: Int { isQueueing && !channel.isWritable ? queuedBytes : 0 }
+
+  private var queuedBytes: Int { (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0 }
 }

@@ -756,11 +756,11 @@ public final class PeerNetwork: @unchecked Sendable {
     peer < validatorCount ? "validator \(peer)" : "observer \(peer - validatorCount)"
   }
 
-  func received(_ message: [UInt8], from peer: Int) {
+  func received(_ message: [UInt8], from peer: Int, at now: Instant) {
     if peer < validatorCount {
-      traffic[peer].receive(message, at: Clock.monotonic)
+      traffic[peer].receive(message, at: now)
     } else {
-      observerTraffic.receive(message, at: Clock.monotonic)
+      observerTraffic.receive(message, at: now)
     }
     delegate?.peerMessage(message, from: ValidatorIndex(peer))
   }

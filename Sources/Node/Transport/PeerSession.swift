@@ -169,7 +169,7 @@ final class PeerSession: @unchecked Sendable {
       guard peer < network.validatorCount || hasValidatorLimits || observerMessages.take(1, at: heardAt) else {
         return fail("exceeded the rate limit")
       }
-      network.received(message, from: peer)
+      network.received(message, from: peer, at: heardAt)
     }
   }
 
@@ -197,7 +197,12 @@ final class PeerSession: @unchecked Sendable {
 
   func flush(backlogMax: Int) {
     guard isEstablished, !isOver else { return pending.removeAll() }
-    tellLink { [pending] in $0.send(pending, backlogMax: backlogMax) }
+    // A direct call saves the two closures that `tellLink` allocates.
+    if network.loops.toLinks.isDirect {
+      link.send(pending, backlogMax: backlogMax)
+    } else {
+      tellLink { [pending] in $0.send(pending, backlogMax: backlogMax) }
+    }
     pending.removeAll(keepingCapacity: true)
   }
 

@@ -32,10 +32,11 @@ public enum MessageKind: Int, CaseIterable, Sendable {
     func pick(_ kinds: [MessageKind], _ place: Int) -> MessageKind {
       kinds.indices.contains(place) ? kinds[place] : .other
     }
-    let said = message.first == Self.bound ? message.dropFirst(Self.boundBytes) : message[...]
-    let second = said.dropFirst().first.map { Int($0) } ?? .max
+    let start = message.first == Self.bound ? Self.boundBytes : 0
+    let first = start < message.count ? message[start] : nil
+    let second = start + 1 < message.count ? Int(message[start + 1]) : .max
     self =
-      switch said.first {
+      switch first {
       case 1: pick(Self.consensus, second)
       case 2: pick(Self.lane, second)
       case 20: .repair

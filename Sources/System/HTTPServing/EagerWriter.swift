@@ -1,20 +1,18 @@
-// Writes a whole response straight to its socket. The channel's queue and promises cost a quarter as much again as that write.
+// Writes a whole response straight to its socket, unless an earlier one is still on its way through the channel.
 
-import Glibc
 import NIOCore
+import Networking
 
 /// Confined to the channel's event loop.
 final class EagerWriter {
-  private let core: any NIOTransportAccessibleChannelCore<NIOBSDSocket.Handle>
+  private let socket: ChannelSocket
   /// The responses that the channel has been given and has not finished writing. No bytes may overtake them.
   private var queued: Int = 0
 
   /// Nil if the channel has no socket.
   init?(_ channel: any Channel) {
-    guard let core = channel._channelCore as? any NIOTransportAccessibleChannelCore<NIOBSDSocket.Handle> else {
-      return nil
-    }
-    self.core = core
+    guard let socket = ChannelSocket(channel) else { return nil }
+    self.socket = socket
   }
 
   /// Call it for every response that goes through the channel.
@@ -23,12 +21,6 @@ final class EagerWriter {
     written.assumeIsolated().whenComplete { [self] _ in queued -= 1 }
   }
 
-  /// Returns how many bytes the socket has taken. The rest has to go through the channel, which also meets any error again.
-  func write(_ bytes: ByteBuffer) -> Int {
-    guard queued == 0 else { return 0 }
-    let count = try? core.withUnsafeTransport { socket in
-      bytes.withUnsafeReadableBytes { send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
-    }
-    return max(0, count ?? 0)
-  }
+  /// Returns how many bytes the socket has taken. The rest has to go through the channel.
+  func write(_ bytes: ByteBuffer) -> Int { queued == 0 ? bytes.withUnsafeReadableBytes { socket.send($0) } : 0 }
 }
