@@ -21,6 +21,27 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     var awaitsContinue: Bool
   }
 
+  /// What the rules need to know of a request's head, found in one pass over its fields.
+  private struct Survey {
+    let isVersion10: Bool
+    private(set) var hosts: Int = 0
+    private(set) var wantsUpgrade: Bool
+    private(set) var hasExpectation: Bool = false
+
+    init(_ head: HTTPRequestHead) {
+      isVersion10 = head.version.major < 1 || head.version == .http1_0
+      if case .CONNECT = head.method { wantsUpgrade = true } else { wantsUpgrade = false }
+      for (name, _) in head.headers {
+        if name.isField("host") { hosts += 1 }
+        if name.isField("upgrade") { wantsUpgrade = true }
+        if name.isField("expect") { hasExpectation = true }
+      }
+    }
+
+    /// Whether `normalise` would leave the head as it is.
+    var isNormal: Bool { !isVersion10 && hosts == 1 && !wantsUpgrade }
+  }
+
   private enum Phase {
     /// No response is being written.
     case waiting
@@ -86,16 +107,14 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     switch part {
     case .head(var head):
       isReceiving = true
-      let isVersion10: Bool = head.version.major < 1 || head.version == .http1_0
-      // HTTP/1.0 has no interim responses, so its expectations are ignored.
-      if isVersion10 { head.headers.remove(name: "Expect") }
-      if !normalise(&head, isVersion10: isVersion10) { head.headers.replaceOrAdd(name: "Connection", value: "close") }
+      let survey = Survey(head)
+      if !survey.isNormal { normalise(&head, survey) }
       isLast = !head.isKeepAlive
       exchanges.append(
         Exchange(
-          isVersion10: isVersion10, isPersistent: !isLast,
-          awaitsContinue: head.headers.contains(name: "Expect")))
-      context.fireChannelRead(wrapInboundOut(.head(head)))
+          isVersion10: survey.isVersion10, isPersistent: !isLast,
+          awaitsContinue: survey.hasExpectation && !survey.isVersion10))
+      context.fireChannelRead(survey.isNormal ? data : wrapInboundOut(.head(head)))
     case .body: context.fireChannelRead(data)
     case .end:
       isReceiving = false
@@ -105,21 +124,22 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     }
   }
 
-  /// Leaves a `Host` header only in a request that may be served. Returns whether another request can follow.
-  private func normalise(_ head: inout HTTPRequestHead, isVersion10: Bool) -> Bool {
-    var hosts = 0
-    var wantsUpgrade = head.method == .CONNECT
-    for (name, _) in head.headers {
-      if name.utf8.count == 4, name == "Host" || name.lowercased() == "host" { hosts += 1 }
-      if name.utf8.count == 7, name.lowercased() == "upgrade" { wantsUpgrade = true }
-    }
-    guard hosts != 1 else { return !wantsUpgrade }
+  /// Leaves a `Host` header only in a request that may be served, and marks a request that no other can follow as the last.
+  private func normalise(_ head: inout HTTPRequestHead, _ survey: Survey) {
+    // HTTP/1.0 has no interim responses, so its expectations are ignored.
+    if survey.isVersion10 { head.headers.remove(name: "Expect") }
     // RFC 9112, section 3.2. A host means nothing on a Unix socket.
-    head.headers.remove(name: "Host")
-    guard probe == nil || isVersion10 && hosts == 0 else { return false }
-    head.headers.add(name: "Host", value: "localhost")
-    return !wantsUpgrade
+    let mayBeServed = survey.hosts == 1 || probe == nil || survey.isVersion10 && survey.hosts == 0
+    if survey.hosts != 1 {
+      head.headers.remove(name: "Host")
+      if mayBeServed { head.headers.add(name: "Host", value: "localhost") }
+    }
+    if !mayBeServed || survey.wantsUpgrade { head.headers.replaceOrAdd(name: "Connection", value: "close") }
   }
+
+  /// Asks for the socket's next read. The channel then does not put that question to every handler of the pipeline, so call this
+  /// only if none of the later ones has been given input.
+  public func readOn() { encoder?.read() }
 
   public func channelReadComplete(context: ChannelHandlerContext) {
     if case .draining = phase { context.read() }

@@ -15,6 +15,14 @@ struct FiguresLookup {
 
   /// For the first rejection that has figures. Nil if there is none.
   init?(_ outcome: TransactionOutcome, of transaction: Transaction?) {
+    guard let error = Self.firstError(in: outcome) else { return nil }
+    self.error = error
+    self.outcome = outcome
+    self.transaction = transaction
+  }
+
+  /// The first rejection that has figures.
+  static func firstError(in outcome: TransactionOutcome) -> ActionError? {
     func hasFigures(_ code: RejectionCode?) -> Bool {
       switch code {
       case .badPrice, .badQuantity, .outsideBand, .insufficientMargin, .marginCall, .badAmount: true
@@ -25,16 +33,12 @@ struct FiguresLookup {
     func gaveWay(_ order: OrderOutcome) -> Bool {
       order.state == .cancelled && outcome.orders.first { $0.action == order.action }?.id != order.id
     }
-    if let first = outcome.errors.first(where: { hasFigures($0.code) }) {
-      error = first
-    } else if let side = outcome.orders.first(where: { hasFigures($0.error) && !gaveWay($0) }), let code = side.error {
-      // One side of a quote is rejected without its action.
-      error = ActionError(action: side.action, code: code)
-    } else {
+    if let first = outcome.errors.first(where: { hasFigures($0.code) }) { return first }
+    // One side of a quote is rejected without its action.
+    guard let side = outcome.orders.first(where: { hasFigures($0.error) && !gaveWay($0) }), let code = side.error else {
       return nil
     }
-    self.outcome = outcome
-    self.transaction = transaction
+    return ActionError(action: side.action, code: code)
   }
 
   /// Nil for an envelope, whose actions the node does not keep.

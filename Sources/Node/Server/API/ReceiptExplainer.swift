@@ -20,7 +20,7 @@ final class ReceiptExplainer: Sendable {
   func hasFigures(for outcome: TransactionOutcome, of transaction: Transaction?) -> Bool {
     if ReceiptWarnings(outcome, of: transaction) != nil { return true }
     if ReceiptPayments(outcome, of: transaction) != nil { return true }
-    guard RejectionLookup(outcome, of: transaction) != nil, gate.enter(at: Clock.monotonic) else { return false }
+    guard RejectionLookup.concerns(outcome), gate.enter(at: Clock.monotonic) else { return false }
     gate.withdraw()
     return true
   }

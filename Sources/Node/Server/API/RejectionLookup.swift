@@ -27,10 +27,15 @@ struct RejectionLookup {
   private let transaction: Transaction?
   private let figures: FiguresLookup?
 
-  /// Nil if nothing was rejected that the state could explain.
+  /// Whether something was rejected that the state could explain.
+  static func concerns(_ outcome: TransactionOutcome) -> Bool {
+    outcome.rejection != nil || !outcome.errors.isEmpty || FiguresLookup.firstError(in: outcome) != nil
+  }
+
+  /// Nil unless the lookup `concerns` the outcome.
   init?(_ outcome: TransactionOutcome, of transaction: Transaction?) {
+    guard Self.concerns(outcome) else { return nil }
     figures = FiguresLookup(outcome, of: transaction)
-    guard figures != nil || outcome.rejection != nil || !outcome.errors.isEmpty else { return nil }
     self.outcome = outcome
     self.transaction = transaction
   }

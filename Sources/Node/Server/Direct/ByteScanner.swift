@@ -21,7 +21,8 @@ struct ByteScanner {
 
   /// Consumes `text` if it comes next.
   mutating func skip(bytes text: [UInt8]) -> Bool {
-    guard bytes[position...].starts(with: text) else { return false }
+    guard text.count <= bytes.count - position else { return false }
+    for offset in text.indices where bytes[position + offset] != text[offset] { return false }
     position += text.count
     return true
   }

@@ -40,6 +40,8 @@ final class DirectHandler: ChannelDuplexHandler {
   private var owed: Int = 0
   private var burst: Int = 0
   private var owesReadComplete: Bool = false
+  /// Follows the channel's `isWritable`, which is costly to reach for every request.
+  private var isWritable: Bool = true
 
   init(service: DirectService, connection: HTTPProtocolHandler) {
     self.service = service
@@ -69,8 +71,15 @@ final class DirectHandler: ChannelDuplexHandler {
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) { receive(.event(event), context) }
 
   func channelReadComplete(context: ChannelHandlerContext) {
+    // Hummingbird has been given nothing of this read, so it has no reason to hold the next one back.
+    if burst > 0, owed == 0, !owesReadComplete, backlog.isEmpty { connection.readOn() }
     burst = 0
     completeRead(context)
+  }
+
+  func channelWritabilityChanged(context: ChannelHandlerContext) {
+    isWritable = context.channel.isWritable
+    context.fireChannelWritabilityChanged()
   }
 
   func read(context: ChannelHandlerContext) {
@@ -85,7 +94,7 @@ final class DirectHandler: ChannelDuplexHandler {
 
   private func process(_ input: Input, _ context: ChannelHandlerContext) {
     guard case .receiving(let exchange, let head, var body) = state else {
-      if case .part(.head(let head)) = input, let exchange = admit(head, context) {
+      if case .part(.head(let head)) = input, let exchange = admit(head) {
         state = .receiving(exchange, head, body: nil)
       } else {
         forward(input, context)
@@ -108,10 +117,10 @@ final class DirectHandler: ChannelDuplexHandler {
   }
 
   /// A client that does not take its responses gets Hummingbird's back pressure.
-  private func admit(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) -> DirectExchange? {
-    guard owed == 0, burst < Self.burstMax, context.channel.isWritable,
-      let route = DirectRoute(head, bodyMax: service.bodyMax)
-    else { return nil }
+  private func admit(_ head: HTTPRequestHead) -> DirectExchange? {
+    guard owed == 0, burst < Self.burstMax, isWritable, let route = DirectRoute(head, bodyMax: service.bodyMax) else {
+      return nil
+    }
     burst += 1
     return service.admit(route, from: self)
   }

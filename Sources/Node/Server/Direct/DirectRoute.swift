@@ -4,6 +4,7 @@
 import APIModel
 import Clearing
 import Execution
+import HTTPServing
 import NIOHTTP1
 import Primitives
 
@@ -49,13 +50,9 @@ enum DirectRoute {
     var length: String?
     var type: String?
     for (name, value) in head.headers {
-      switch name.utf8.count {
-      case 6 where name.isField("expect"), 7 where name.isField("upgrade"), 17 where name.isField("transfer-encoding"):
-        return nil
-      case 12 where name.isField("content-type"): type = type ?? value
-      case 14 where name.isField("content-length"): length = value
-      default: break
-      }
+      if name.isField("expect") || name.isField("upgrade") || name.isField("transfer-encoding") { return nil }
+      if type == nil, name.isField("content-type") { type = value }
+      if name.isField("content-length") { length = value }
     }
     var uri: String = head.uri
     let route: DirectRoute? = uri.withUTF8 { bytes in
@@ -63,11 +60,12 @@ enum DirectRoute {
       switch head.method {
       case .GET where length == nil: return Self.read(&target)
       case .POST:
+        let isJSON = type != MediaType.bytes
         guard let size = length.flatMap({ Int($0) }), size <= min(bodyMax, TransactionCheck.bytesMax),
-          type == MediaType.bytes || type == MediaType.json, target.skip(bytes: Target.submit.prefix),
+          !isJSON || type == MediaType.json, target.skip(bytes: Target.submit.prefix),
           let query = Query(&target), query.consistency == nil
         else { return nil }
-        return .submit(isJSON: type != MediaType.bytes, timeout: query.timeout ?? APIServer.submitTimeout)
+        return .submit(isJSON: isJSON, timeout: query.timeout ?? APIServer.submitTimeout)
       default: return nil
       }
     }
@@ -134,12 +132,5 @@ enum DirectRoute {
       } while target.skip("&")
       guard target.isAtEnd else { return nil }
     }
-  }
-}
-
-extension String {
-  /// Whether this header name is `lowerCase` in any case. The parser admits only token characters.
-  fileprivate func isField(_ lowerCase: StaticString) -> Bool {
-    lowerCase.withUTF8Buffer { name in utf8.elementsEqual(name) { $0 | 0x20 == $1 } }
   }
 }

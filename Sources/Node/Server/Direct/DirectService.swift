@@ -91,23 +91,23 @@ final class DirectService: @unchecked Sendable {
         exchange.release()
         return finish(exchange) { try await $0.submit(bytes, input, wait: .final, timeout: timeout) }
       }
-      desk.submit(bytes, input, timeout: timeout, arrivedAt: arrival, for: exchange) { [self] in
-        conclude(exchange, input, $0, stops: $1)
-      }
+      let submission = DirectSubmission(bytes, input, timeout: timeout, arrivedAt: arrival, for: exchange)
+      desk.submit(submission) { [self] in conclude($0, $1, stops: $2) }
     }
   }
 
-  private func conclude(
-    _ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome, stops: [StopWarningDocument]
-  ) {
+  private func conclude(_ submission: DirectSubmission, _ outcome: SubmitOutcome, stops: [StopWarningDocument]) {
+    let exchange = submission.exchange
     guard exchange.isAwaited else { return }
     if case .refused(let refusal) = outcome { return respond(to: exchange, APIError(refusal)) }
     guard case .final(let receipt) = outcome, !receipt.mayBeRepetition, stops.isEmpty,
-      !api.explainer.hasFigures(for: receipt.outcome, of: input.transaction),
+      !api.explainer.hasFigures(for: receipt.outcome, of: submission.input.transaction),
       let sides = api.explainer.sidesInMemory(of: receipt, host)
-    else { return finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final, stops: stops) } }
+    else {
+      return finish(exchange) { try await $0.conclude(outcome, of: submission.input, wait: .final, stops: stops) }
+    }
     documents.underlyings = api.underlyings
-    documents.write(receipt, of: input.transaction, restingSides: sides)
+    documents.write(receipt, of: submission.input.transaction, restingSides: sides)
     respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)
   }
 

@@ -19,6 +19,8 @@ final class ReplicaDesk: Sendable {
     case failure(APIError)
   }
 
+  typealias Conclusion = @Sendable (DirectSubmission, SubmitOutcome, [StopWarningDocument]) -> Void
+
   private let host: ReplicaHost
   private let history: HistoryService
   private let toReplica: Handoff
@@ -33,17 +35,10 @@ final class ReplicaDesk: Sendable {
   }
 
   /// Takes over a hold on the exchange, and releases it when the replica's host has the transaction.
-  func submit(
-    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant, for exchange: DirectExchange,
-    then conclude: @escaping @Sendable (SubmitOutcome, [StopWarningDocument]) -> Void
-  ) {
-    toReplica.post { [self] in
-      exchange.release()
-      host.submit(bytes, input, timeout: timeout, arrivedAt: arrivedAt) { [self] outcome in
-        let stops = StopWarnings.find(after: outcome, of: input, host)
-        toSocket.post { conclude(outcome, stops) }
-      }
-    }
+  func submit(_ submission: DirectSubmission, then conclude: @escaping Conclusion) {
+    // Here and for the outcome, a direct call saves the closure that a handoff needs.
+    if toReplica.isDirect { return hand(submission, then: conclude) }
+    toReplica.post { [self] in hand(submission, then: conclude) }
   }
 
   /// `respond` is not called if the client has left.
@@ -67,6 +62,16 @@ final class ReplicaDesk: Sendable {
   }
 
   // MARK: On the replica's loop
+
+  private func hand(_ submission: DirectSubmission, then conclude: @escaping Conclusion) {
+    submission.exchange.release()
+    host.submit(submission.bytes, submission.input, timeout: submission.timeout, arrivedAt: submission.arrivedAt) {
+      [self] outcome in
+      let stops = StopWarnings.find(after: outcome, of: submission.input, host)
+      if toSocket.isDirect { return conclude(submission, outcome, stops) }
+      toSocket.post { conclude(submission, outcome, stops) }
+    }
+  }
 
   private func whenReadable(_ consistency: ReadConsistency, timeout: Int64, then read: @escaping (ReadFailure?) -> Void)
   {

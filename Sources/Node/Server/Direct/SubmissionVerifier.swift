@@ -12,6 +12,11 @@ import Sodium
 
 /// Confined to the socket's loop. The request gate bounds the queue. Results come in the order of arrival.
 final class SubmissionVerifier {
+  /// An array would wrap a bare closure in a second one, which costs an allocation.
+  private struct Completion {
+    let run: (TransactionInput) -> Void
+  }
+
   /// In signature checks, of which an envelope costs several.
   private static let inlineCostMax: Int = 64
   /// A transaction can hold many signatures, so size bounds the work where the count does not.
@@ -24,7 +29,7 @@ final class SubmissionVerifier {
   private let loop: any EventLoop
   private let worker: any EventLoop
   private var transactions: [[UInt8]] = []
-  private var completions: [(TransactionInput) -> Void] = []
+  private var completions: [Completion] = []
   /// Whether a run is scheduled or at the worker. It takes care of whatever is queued.
   private var isActive: Bool = false
   private var inlineFrom: Instant = .min
@@ -38,7 +43,7 @@ final class SubmissionVerifier {
 
   func verify(_ bytes: [UInt8], then completion: @escaping (TransactionInput) -> Void) {
     transactions.append(bytes)
-    completions.append(completion)
+    completions.append(Completion(run: completion))
     if !isActive { schedule() }
   }
 
@@ -55,6 +60,9 @@ final class SubmissionVerifier {
     let (batch, waiting, chain, rules) = (transactions, completions, chain, host.rules)
     transactions = []
     completions = []
+    // The next batch will be about as large, and would otherwise grow through every power of two.
+    transactions.reserveCapacity(batch.count)
+    completions.reserveCapacity(batch.count)
     let began: Instant = Clock.monotonic
     if began >= inlineFrom, batch.reduce(0, { $0 + TransactionCheck.cost(of: $1) }) <= Self.inlineCostMax,
       batch.reduce(0, { $0 + $1.count }) <= Self.inlineBytesMax
@@ -68,8 +76,8 @@ final class SubmissionVerifier {
       .hop(to: loop).assumeIsolated().whenSuccess { [self] inputs in finish(waiting, inputs) }
   }
 
-  private func finish(_ waiting: [(TransactionInput) -> Void], _ inputs: [TransactionInput]) {
-    for (completion, input) in zip(waiting, inputs) { completion(input) }
+  private func finish(_ waiting: [Completion], _ inputs: [TransactionInput]) {
+    for (completion, input) in zip(waiting, inputs) { completion.run(input) }
     if transactions.isEmpty { isActive = false } else { schedule() }
   }
 }
