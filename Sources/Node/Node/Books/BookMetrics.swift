@@ -28,9 +28,5 @@ final class BookMetrics: Metric {
     verify.recordNanoseconds(nanoseconds)
   }
 
-  func finalized(_ events: [Event]) {
-    for event in events {
-      if case .privateBook(let event) = event.kind { batches.increment(event.kind) }
-    }
-  }
+  func finalized(_ event: PrivateBookEvent) { batches.increment(event.kind) }
 }

@@ -30,7 +30,7 @@ public struct ReliabilityWindow: Sendable {
   private var samples: [Sample] = []
   private var next = 0
   /// Samples by the ticket of what is not final yet.
-  private var open: [UInt64: Int] = [:]
+  private var open: [TicketKey: Int] = [:]
   /// Final and not proven yet, by ascending height.
   private var unproven: [(height: Height, number: Int)] = []
   private var provenHeight: Height = 0
@@ -42,21 +42,21 @@ public struct ReliabilityWindow: Sendable {
   public mutating func accept(_ ticket: UInt64, isOwn: Bool, at now: Instant) {
     let sample = Sample(number: next, accepted: now, isOwn: isOwn)
     if samples.count < Self.capacity { samples.append(sample) } else { samples[next % Self.capacity] = sample }
-    open[ticket] = next
+    open[TicketKey(ticket)] = next
     next += 1
     guard open.count > 2 * Self.capacity else { return }
     open = open.filter { $0.value >= next - Self.capacity }
   }
 
   public mutating func refuse(_ ticket: UInt64) {
-    guard let number = open.removeValue(forKey: ticket) else { return }
+    guard let number = open.removeValue(forKey: TicketKey(ticket)) else { return }
     refused &+= 1
     // A sample that says nothing: older than every deadline's window and counted nowhere.
     update(number) { $0.accepted = .max }
   }
 
   public mutating func finalize(_ ticket: UInt64, height: Height, at now: Instant) {
-    guard let number = open.removeValue(forKey: ticket) else { return }
+    guard let number = open.removeValue(forKey: TicketKey(ticket)) else { return }
     update(number) { $0.final = now - $0.accepted }
     // The certificate can come before this node has executed its block.
     guard height > provenHeight else { return update(number) { $0.proven = now - $0.accepted } }

@@ -497,7 +497,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .check(let bytes, let peer): forwarded.add(bytes, from: peer, isGateway: network?.isGateway(Int(peer)) == true)
     case .verify(let batch, let transactions, let rules): checker.add(batch, transactions, rules: rules)
     case .commit(let commit):
-      if states.hasFetched, replica.stateProgress == nil { states.discardFetched() }
+      if states.hasFetched { discardUnneededState() }
       committer.commit(commit, certified: provenHeight)
     case .loadBlocks(let peer, let height): load(from: height, for: peer)
     case .makeCheckpoint(let manifest): states.cut(manifest, at: replica.committedHeight, before: committer.thread)
@@ -532,6 +532,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
         "peer violated the protocol", metadata: ["validator": "\(peer)", "reason": "\(reason)", "unsaid": "\(unsaid)"])
     case .halt(let reason): halt(reason)
     }
+  }
+
+  /// The compiler copies the replica for this. Inlined, the copy would add tens of kilobytes to the stack frame of every effect.
+  @inline(never) private func discardUnneededState() {
+    if replica.stateProgress == nil { states.discardFetched() }
   }
 
   private func succeed(_ index: ValidatorIndex?, _ members: [Validator]) {
@@ -641,14 +646,16 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     finalizedAt = Clock.monotonic
     progress.note(block.header.height, at: finalizedAt)
     clock.noteFinalBlock(at: block.header.timestamp)
-    clockLead = clock.wall.subtracting(block.header.timestamp)
-    metrics.finalized(block, at: clock.wall)
+    let wall = clock.wall
+    clockLead = wall.subtracting(block.header.timestamp)
+    metrics.finalized(block, at: wall)
     recent.add(block)
     if submissions.envelopes.hasAnswers { restingSides.note(block.executed.result.events, at: block.header.height) }
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
     for event in block.executed.result.events {
       switch event.kind {
+      case .privateBook(let event): metrics.books.finalized(event)
       case .marketChange(let change): tell(change)
       case .validatorChange(let outcome):
         withReplica { changeLog.note(outcome, at: block.header.timestamp, in: $0.clearing, to: log) }

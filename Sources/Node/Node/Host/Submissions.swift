@@ -14,11 +14,19 @@ final class Submissions {
     let checked: Instant
   }
 
+  /// A final receipt and the client that waits for it.
+  private struct Answer {
+    let ticket: UInt64
+    let client: Client
+    let outcome: SubmitOutcome
+    let finalAt: Instant
+  }
+
   private let clients: WaitingClients<Client>
   let envelopes: EnvelopeClients
   private let metrics: NodeMetrics
   /// Receipts that `sendReceipts` has yet to hand out.
-  private var receipts: [(ticket: UInt64, client: Client, receipt: Receipt, at: Instant)] = []
+  private var receipts: [Answer] = []
   private var finalSequence: UInt64 = 0
   private var stages: OrderStages = OrderStages()
   private(set) var finality: LatencyWindow = LatencyWindow()
@@ -65,24 +73,29 @@ final class Submissions {
   func finalize(_ ticket: UInt64, with receipt: Receipt, at now: Instant) {
     reliability.finalize(ticket, height: receipt.height, at: now)
     guard let client = clients.remove(ticket) else { return envelopes.answer(ticket, with: .final(receipt)) }
-    receipts.append((ticket, client, receipt, now))
+    receipts.append(Answer(ticket: ticket, client: client, outcome: .final(receipt), finalAt: now))
   }
 
   /// Each receipt costs a write to its client's socket, so the host calls this after the writes that consensus waits for.
   func sendReceipts() {
-    for (ticket, client, receipt, finalAt) in receipts {
-      let taken: Int64 = max(0, finalAt - client.checked)
-      finality.add(taken)
-      metrics.finality.recordNanoseconds(taken)
-      client.answer(.final(receipt))
-      stages.measure(
-        ticket: ticket, arrived: client.arrived, checked: client.checked, final: finalAt, answered: Clock.monotonic
-      ) { stage, nanoseconds in metrics.stages[stage].recordNanoseconds(nanoseconds) }
+    if !receipts.isEmpty {
+      for answer in receipts { send(answer) }
+      receipts.removeAll(keepingCapacity: true)
     }
-    receipts.removeAll(keepingCapacity: true)
     stages.forget(through: finalSequence)
     finalSequence = 0
     envelopes.sendAnswers()
+  }
+
+  private func send(_ answer: Answer) {
+    let taken = max(0, answer.finalAt - answer.client.checked)
+    finality.add(taken)
+    metrics.finality.recordNanoseconds(taken)
+    answer.client.answer(answer.outcome)
+    stages.measure(
+      ticket: answer.ticket, arrived: answer.client.arrived, checked: answer.client.checked, final: answer.finalAt,
+      answered: Clock.monotonic
+    ) { stage, nanoseconds in metrics.stages[stage].recordNanoseconds(nanoseconds) }
   }
 
   func refuse(_ ticket: UInt64, _ refusal: Refusal) {

@@ -6,7 +6,7 @@ import Primitives
 
 /// Each client leaves exactly once: through `remove` or through `onExpiry`. Confined to its loop.
 final class WaitingClients<Client> {
-  private var clients: [UInt64: (client: Client, deadline: Instant)] = [:]
+  private var clients: [TicketKey: (client: Client, deadline: Instant)] = [:]
   private let timer: LoopTimer
   private let onExpiry: (Client) -> Void
 
@@ -17,11 +17,11 @@ final class WaitingClients<Client> {
   }
 
   func add(_ client: Client, ticket: UInt64, deadline: Instant) {
-    clients[ticket] = (client, deadline)
+    clients[TicketKey(ticket)] = (client, deadline)
     timer.fire(by: deadline)
   }
 
-  func remove(_ ticket: UInt64) -> Client? { clients.removeValue(forKey: ticket)?.client }
+  func remove(_ ticket: UInt64) -> Client? { clients.removeValue(forKey: TicketKey(ticket))?.client }
 
   func expireAll() {
     expire(through: .max)
@@ -31,8 +31,8 @@ final class WaitingClients<Client> {
   private func expire(through time: Instant) {
     var due: [UInt64] = []
     var next: Instant?
-    for (ticket, entry) in clients {
-      if entry.deadline <= time { due.append(ticket) } else { next = min(next ?? .max, entry.deadline) }
+    for (key, entry) in clients {
+      if entry.deadline <= time { due.append(key.ticket) } else { next = min(next ?? .max, entry.deadline) }
     }
     // The pause grows with the table, so that these scans take a small share of the loop's time.
     let pause: Instant = max(5 * Duration64.millisecond, Instant(clients.count) * Duration64.microsecond)

@@ -1,6 +1,5 @@
 // Counters and histograms that any thread updates, and that render themselves as Prometheus text.
 
-import NIOConcurrencyHelpers
 import ServiceKit
 import Synchronization
 
@@ -61,31 +60,31 @@ final class Histogram: Series {
 
   let family: MetricFamily
   let labels: MetricLabels
-  private let state: NIOLockedValueBox<State>
+  private let state: Mutex<State>
 
   init(_ family: MetricFamily, labels: [(String, String)]) {
     self.family = family
     self.labels = MetricLabels(labels)
-    state = NIOLockedValueBox(State(counts: Array(repeating: 0, count: family.bounds.count + 1)))
+    state = Mutex(State(counts: Array(repeating: 0, count: family.bounds.count + 1)))
   }
 
   convenience init(_ name: String, _ bounds: [Double], _ help: String) {
     self.init(.histogram(name, bounds, help), labels: [])
   }
 
-  var counts: HistogramCounts { HistogramCounts(bounds: family.bounds, counts: state.withLockedValue { $0.counts }) }
+  var counts: HistogramCounts { HistogramCounts(bounds: family.bounds, counts: state.withLock { $0.counts }) }
 
   func recordNanoseconds(_ duration: Int64) {
     let seconds = Double(duration) / 1e9
     let bucket = family.bounds.firstIndex { seconds <= $0 } ?? family.bounds.count
-    state.withLockedValue { state in
+    state.withLock { state in
       state.counts[bucket] &+= 1
       state.sum += seconds
     }
   }
 
   func addSamples(to text: inout PrometheusText) {
-    let now = state.withLockedValue { $0 }
+    let now = state.withLock { $0 }
     var total: UInt64 = 0
     for (bound, count) in zip(family.bounds + [.infinity], now.counts) {
       total &+= count

@@ -66,7 +66,6 @@ public final class NodeMetrics: Sendable {
     blockFinality.recordNanoseconds(max(0, now - block.header.timestamp))
     transactions.increment(by: block.executed.result.outcomes.count)
     bytes.increment(by: block.transactionBytes)
-    books.finalized(block.executed.result.events)
     for outcome in block.executed.result.outcomes {
       if let code = outcome.rejection, outcome.errors.isEmpty { rejections.increment(code) }
       for error in outcome.errors { rejections.increment(error.code) }

@@ -1,7 +1,7 @@
 // Requests to the API by route and status. A series appears with its first request.
 
-import NIOConcurrencyHelpers
 import ServiceKit
+import Synchronization
 
 final class RequestMetrics: Metric {
   private static let requests: MetricFamily = .counter(
@@ -14,32 +14,51 @@ final class RequestMetrics: Metric {
     var status: Int
   }
 
-  private struct State {
-    /// Has both series, so that a request costs one lookup.
-    var answers: [Answer: (requests: Counter, seconds: Histogram)] = [:]
-    var routes: [String: Histogram] = [:]
+  /// Both series of an answer, so that a request costs one lookup at most.
+  private final class AnswerSeries: Sendable {
+    let answer: Answer
+    let requests: Counter
+    let seconds: Histogram
+
+    init(_ answer: Answer, seconds: Histogram) {
+      self.answer = answer
+      requests = Counter(RequestMetrics.requests, labels: [("route", answer.route), ("status", String(answer.status))])
+      self.seconds = seconds
+    }
   }
 
-  private let state: NIOLockedValueBox<State> = NIOLockedValueBox(State())
+  private struct State {
+    var answers: [Answer: AnswerSeries] = [:]
+    var routes: [String: Histogram] = [:]
+    /// Under load most requests get the same answer as the one before, and comparing is cheaper than hashing the route.
+    var latest: AnswerSeries?
+
+    mutating func series(of answer: Answer) -> AnswerSeries {
+      if let latest, latest.answer == answer { return latest }
+      let series = answers[answer] ?? addSeries(of: answer)
+      latest = series
+      return series
+    }
+
+    private mutating func addSeries(of answer: Answer) -> AnswerSeries {
+      let seconds = routes[answer.route] ?? Histogram(RequestMetrics.seconds, labels: [("route", answer.route)])
+      let series = AnswerSeries(answer, seconds: seconds)
+      answers[answer] = series
+      routes[answer.route] = seconds
+      return series
+    }
+  }
+
+  private let state: Mutex<State> = Mutex(State())
 
   func answered(_ route: String, status: Int, nanoseconds: Int64) {
-    let series = state.withLockedValue { state in
-      let answer = Answer(route: route, status: status)
-      if let known = state.answers[answer] { return known }
-      let made = (
-        requests: Counter(Self.requests, labels: [("route", route), ("status", String(status))]),
-        seconds: state.routes[route] ?? Histogram(Self.seconds, labels: [("route", route)])
-      )
-      state.answers[answer] = made
-      state.routes[route] = made.seconds
-      return made
-    }
+    let series = state.withLock { $0.series(of: Answer(route: route, status: status)) }
     series.requests.increment()
     series.seconds.recordNanoseconds(nanoseconds)
   }
 
   func render(into text: inout PrometheusText) {
-    let now = state.withLockedValue { $0 }
+    let now = state.withLock { $0 }
     text.add(Self.requests, series: now.answers.values.map(\.requests))
     text.add(Self.seconds, series: Array(now.routes.values))
   }

@@ -14,12 +14,12 @@ public struct SeatBoard {
   public init() {}
 
   /// Returns false for any other message. That includes a malformed report, which the replica then holds against its sender.
-  public mutating func take(_ message: [UInt8], from peer: ValidatorIndex, at now: Instant) -> Bool {
+  public mutating func take(_ message: [UInt8], from peer: ValidatorIndex, at now: @autoclosure () -> Instant) -> Bool {
     guard message.first == PeerSeatReport.kind, let report = try? WireReader.decode(PeerSeatReport.self, from: message)
     else {
       return false
     }
-    reports[peer] = (report, now)
+    reports[peer] = (report, now())
     return true
   }
 
