@@ -66,9 +66,7 @@ struct BlockTree {
   }
 
   func progress(of lane: ValidatorIndex) -> LaneProgress {
-    func sequence(in hash: Digest) -> UInt64 {
-      blocks.index(forKey: hash).map { blocks.values[$0].cut.sequence(of: lane) } ?? 0
-    }
+    func sequence(in hash: Digest) -> UInt64 { blocks[hash]?.cut.sequence(of: lane) ?? 0 }
     return LaneProgress(
       proposed: sequence(in: newest), notarized: sequence(in: target), executed: sequence(in: executedTip),
       final: sequence(in: finalTip.hash))
