@@ -4,8 +4,8 @@ import CPages
 
 /// Raw memory that comes from the heap while it is small, and from the kernel in whole pages once it is large.
 @frozen @usableFromInline struct PageMemory {
-  /// Copying less than this takes about a millisecond.
-  private static var mappedBytesMin: Int { 4 << 20 }
+  /// Half a huge page. To copy this much into fresh small pages takes longer than to clear a huge one.
+  private static var mappedBytesMin: Int { 1 << 20 }
   /// The size of a huge page. The kernel aligns a mapping to it only if the mapping's size is a multiple of it.
   private static var mappedUnit: Int { 2 << 20 }
   static var alignment: Int { 16 }

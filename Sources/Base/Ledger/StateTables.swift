@@ -90,7 +90,6 @@ extension StateTables {
     changes = []
     // `visit` would pass over all tables several times, and most have not changed.
     list(&visitor)
-    visitor.list.sortByTable()
     changes = visitor.finish()
   }
 

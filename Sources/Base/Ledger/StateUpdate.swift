@@ -102,7 +102,8 @@ private struct Descent {
     self.digests = digests
     self.isDeletion = isDeletion
     leafHashes = Blake2b.hashAdjacentPairs(tag: StateTree.leafTag, digests)
-    stale.reserveCapacity(4 * isDeletion.count + 128)
+    // A hundred changes among a million records pass about thirteen inner nodes each that they do not share.
+    stale.reserveCapacity(16 * isDeletion.count + 128)
     levelStarts.reserveCapacity(48)
   }
 

@@ -39,7 +39,7 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
 /// thousands. `key` and `value` are copies.
 @frozen public struct RecordChange: Hashable, Sendable {
   public let table: TableID
-  @usableFromInline var memory: [UInt8]
+  @usableFromInline let memory: [UInt8]
   @usableFromInline let keyPlace: Range<Int>
   @usableFromInline let valuePlace: Range<Int>?
 
@@ -50,12 +50,11 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
     valuePlace = value.map { key.count..<key.count + $0.count }
   }
 
-  /// For `ChangeList`, which gives it its memory.
-  @inlinable init(table: TableID, key: Range<Int>, value: Range<Int>?) {
-    self.table = table
-    memory = []
-    keyPlace = key
-    valuePlace = value
+  fileprivate init(_ entry: ChangeList.Entry, in memory: [UInt8]) {
+    table = entry.table
+    self.memory = memory
+    keyPlace = entry.key
+    valuePlace = entry.value
   }
 
   public var key: [UInt8] { Array(memory[keyPlace]) }
@@ -98,28 +97,27 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
 
 /// Gathers the changes of a block, and their bytes in one piece of memory.
 @frozen @usableFromInline struct ChangeList {
-  /// Those from `first` on get their memory in the end.
-  @usableFromInline var changes: [RecordChange]
-  @usableFromInline let first: Int
+  /// A change whose bytes are in the writer. It holds no reference, so it is cheap to move.
+  @usableFromInline struct Entry {
+    let table: TableID
+    let key: Range<Int>
+    let value: Range<Int>?
+  }
+
+  /// Room for the few changes that the remaining tables of a block will add.
+  private static var spareCount: Int { 16 }
+
+  private var earlier: [RecordChange]
+  private var entries: [Entry] = []
   @usableFromInline var writer = WireWriter(capacity: 1_024)
 
   /// Those that are there already stay.
-  @inlinable init(_ changes: [RecordChange]) {
-    self.changes = changes
-    first = changes.count
-  }
+  @usableFromInline init(_ changes: [RecordChange]) { earlier = changes }
 
   /// Makes room for so many more changes, so that a large block does not move its changes again and again.
-  @inlinable mutating func reserve(_ count: Int) {
-    if changes.count + count > changes.capacity { changes.reserveCapacity(2 * changes.count + count + 16) }
-  }
-
-  /// Orders the new changes by table. Those of one table keep their order.
-  @usableFromInline mutating func sortByTable() {
-    guard changes.indices.dropFirst(first + 1).contains(where: { changes[$0].table < changes[$0 - 1].table }) else {
-      return
-    }
-    changes[first...].sort { $0.table < $1.table }
+  @usableFromInline mutating func reserve(_ count: Int) {
+    guard entries.count + count > entries.capacity else { return }
+    entries.reserveCapacity(2 * entries.count + count + Self.spareCount)
   }
 
   /// Writes a key; returns where it lies.
@@ -133,17 +131,40 @@ public protocol TableRecord: Equatable, Sendable, WireCodable {}
   @inlinable mutating func add(_ table: TableID, _ key: Range<Int>, _ record: (some TableRecord)?) {
     let start = writer.count
     record?.encode(to: &writer)
-    let value = record == nil ? nil : start..<writer.count
-    changes.append(RecordChange(table: table, key: key, value: value))
+    add(table, key, value: record == nil ? nil : start..<writer.count)
   }
 
-  /// All changes; none are left here.
-  @inlinable mutating func finish() -> [RecordChange] {
-    var finished: [RecordChange] = []
-    swap(&finished, &changes)
+  @usableFromInline mutating func add(_ table: TableID, _ key: Range<Int>, value: Range<Int>?) {
+    reserve(1)
+    entries.append(Entry(table: table, key: key, value: value))
+  }
+
+  /// The earlier changes, and then the new ones by table. Those of one table keep their order. None are left here.
+  @usableFromInline mutating func finish() -> [RecordChange] {
+    var changes: [RecordChange] = []
+    swap(&changes, &earlier)
+    guard !entries.isEmpty else { return changes }
+    let count = changes.count + entries.count
+    if count > changes.capacity { changes.reserveCapacity(count + Self.spareCount) }
     let memory: [UInt8] = writer.finish()
-    for place in first..<finished.count { finished[place].memory = memory }
-    return finished
+    for run in runsByTable() {
+      for entry in entries[run] { changes.append(RecordChange(entry, in: memory)) }
+    }
+    entries = []
+    return changes
+  }
+
+  /// The entries of one table lie together, so it is enough to sort these runs.
+  private func runsByTable() -> [Range<Int>] {
+    var runs: [Range<Int>] = []
+    runs.reserveCapacity(Self.spareCount)
+    var start = 0
+    for end in 1...entries.count where end == entries.count || entries[end].table != entries[start].table {
+      runs.append(start..<end)
+      start = end
+    }
+    runs.sort { entries[$0.lowerBound].table < entries[$1.lowerBound].table }
+    return runs
   }
 }
 

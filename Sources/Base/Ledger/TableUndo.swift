@@ -225,7 +225,10 @@ extension Table {
         }
         return
       }
-      let places = WordSort.places(keys.map(\.prefix)) { a, b in
+      // Keys that begin with the block's height all have one prefix, and differ in the word after it.
+      let hasOnePrefix = keys.allSatisfy { $0.prefix == keys[0].prefix && $0.key.count >= 16 }
+      let words = keys.map { hasOnePrefix ? word(bytes, $0.key.lowerBound + 8) : $0.prefix }
+      let places = WordSort.places(words) { a, b in
         let result = keys[a].compare(keys[b], bytes)
         return result < 0 || (result == 0 && a < b)
       }

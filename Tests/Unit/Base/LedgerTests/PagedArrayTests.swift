@@ -5,7 +5,7 @@ import Testing
 @Suite struct PagedArrayTests {
   private final class Token {}
 
-  /// A thousand of these fill the four megabytes at which an array moves to pages of its own.
+  /// It takes 256 of these to fill the megabyte at which an array moves to pages of its own.
   private struct Page {
     var words: InlineArray<512, Int>
 
