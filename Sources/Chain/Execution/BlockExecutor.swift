@@ -48,6 +48,7 @@ public struct BlockExecutor: Sendable {
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
       conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))],
       detectsOutages: true)
+    input.isPortInUse = system.tables.interchain.isInUse
     for purpose: KeyPurpose in KeyPurpose.allCases {
       system.advanceCommitteeKeys(
         for: purpose, block, orderedBy: committee, isOn: isOn(purpose),
@@ -71,7 +72,7 @@ public struct BlockExecutor: Sendable {
     hasLeftWork = hasDeferredWork()
     nextProtocolVersion = clearing.nextProtocolVersion
     let wasSealing: Bool = sealing != nil
-    sealing = SealingStatus(of: clearing, system)
+    refreshSealing()
     return ExecutedBlock(
       endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
@@ -131,6 +132,12 @@ public struct BlockExecutor: Sendable {
       terms.silentSinceProposal = system.members(silentSince: record.proposedAt)
     }
     return terms
+  }
+
+  /// To make a status copies the system state, so a block without envelopes does not try.
+  @inline(never) private mutating func refreshSealing() {
+    sealing = nil
+    if !clearing.market.seals.isEmpty { sealing = SealingStatus(of: clearing, system) }
   }
 
   /// The number that the next proposal gets. Mutating, so that the executor is not copied.
@@ -204,7 +211,7 @@ public struct BlockExecutor: Sendable {
     if !Mutant.has(.rollbackKeepsTree) { tree.update(changes) }
     undoable.removeLast()
     nextProtocolVersion = clearing.nextProtocolVersion
-    sealing = SealingStatus(of: clearing, system)
+    refreshSealing()
   }
 
   /// Takes back every block that is not final, and returns them, oldest first.

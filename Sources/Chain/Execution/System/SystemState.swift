@@ -242,11 +242,12 @@ public struct SystemState: Sendable {
       count &+= 1
     }
     let steps = keys.endBlock(height, next: next, terms: terms)
-    if keys.record.running != before.running {
+    let after = keys.record
+    if after.running != before.running {
       for place in 0..<count { tables.keyMessages.remove(KeyMessageKey(place)) }
       count = 0
     }
-    let record = KeyScheduleRecord(schedule: keys.record, messages: count)
+    let record = KeyScheduleRecord(schedule: after, messages: count)
     if tables.keys[SystemKey()] != record { tables.keys.put(record, for: SystemKey()) }
     storeSupplement()
     if keys.handoverRecord != tables.handover[SystemKey()] ?? HandoverRecord() {

@@ -9,7 +9,9 @@ public import SealQueue
 public struct TransactionInput: Sendable {
   public var hash: Digest
   /// Nil if the bytes are not a transaction.
-  public var transaction: Transaction?
+  public var transaction: Transaction? { didSet { orderClass = Self.orderClass(of: transaction) } }
+  /// When it runs inside its block (D6). It is stored, so that a block sorts its inputs without reading their actions.
+  private(set) var orderClass: OrderClass
   public var signatureValid: Bool
   /// J2: what a report of misbehaviour proves; nil where it proves nothing, and for everything else.
   public var evidence: EvidenceVerdict?
@@ -28,7 +30,10 @@ public struct TransactionInput: Sendable {
     self.hash = hash
     self.transaction = transaction
     self.signatureValid = signatureValid
+    orderClass = Self.orderClass(of: transaction)
   }
+
+  private static func orderClass(of transaction: Transaction?) -> OrderClass { transaction?.orderClass ?? .cancels }
 }
 
 /// A block's transactions in lane order.
@@ -47,6 +52,9 @@ public struct BlockInput: Sendable {
   public var sealing: SealingInput
   /// PERIOD-2: true on a network. A backtest leaves out blocks, and its gaps are time in which the market ran.
   public var detectsOutages: Bool
+  /// False if the systems behind the port have nothing to do until they get a request. The block then leaves out their steps
+  /// `.begin` and `.end`, each of which moves the whole house into the port and back.
+  public var isPortInUse: Bool = true
 
   public init(
     height: Height, timestamp: Timestamp, transactions: [TransactionInput],

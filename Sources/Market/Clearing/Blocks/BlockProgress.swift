@@ -13,6 +13,8 @@ package struct BlockProgress: Sendable {
   var measuredEvents: Int = 0
   /// A bit for each underlying whose perpetual has to be measured again.
   var changedPerpetuals: UInt64 = 0
+  /// Whether the systems behind the port were in use before this block, or have got a request in it.
+  var isPortInUse: Bool = true
   /// Set by `HousePort.refuse`, and cleared before each request.
   var refusal: RejectionCode?
 

@@ -36,7 +36,6 @@ extension ClearingHouse {
     _ input: BlockInput, ending lock: SealLock?, _ interchain: PortHandler, into outcomes: inout [TransactionOutcome]
   ) {
     market.log.setClock(height: input.height, time: market.block.time)
-    let classes = input.transactions.map { $0.transaction?.orderClass ?? .cancels }
     // 1. A locked batch of sealed orders, under the rules and prices of its close.
     if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     // 2. New rules and terms.
@@ -49,7 +48,7 @@ extension ClearingHouse {
     if progress.holdsAnyAccount { custody.collectDebts(defaults: defaults, in: &market) }
     progress.firstOfCommands = market.totals.nextEvent
     // 5. Observations, deposits and cancels.
-    execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
+    execute(.cancels, of: input.transactions, interchain, into: &outcomes)
     // 6. New prices, with their funding, settlements, margin calls and debts.
     applyPrices(before: input.transactions)
     trading.endExitsOfClosedPositions(in: &market)
@@ -57,10 +56,10 @@ extension ClearingHouse {
     judgeFund(before: input.transactions)
     if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     // 7. Makers first, then forced sales, then triggers, then all other transactions, such as takers and withdrawals.
-    execute(.postOnly, of: input.transactions, classes, interchain, into: &outcomes)
+    execute(.postOnly, of: input.transactions, interchain, into: &outcomes)
     takeLiquidationTurns(ofPools: false)
     fireTriggers()
-    execute(.rest, of: input.transactions, classes, interchain, into: &outcomes)
+    execute(.rest, of: input.transactions, interchain, into: &outcomes)
     // 8. What the transactions have made due, and the close of the next sealed batch.
     pass(.end, to: interchain)
     takeLiquidationTurns(ofPools: true)
@@ -96,6 +95,7 @@ extension ClearingHouse {
     trading.beginBlock()
     defaults.beginBlock(limits: workLimits, in: &market)
     progress = BlockProgress()
+    progress.isPortInUse = input.isPortInUse
     market.block.isHeld = custody.holdsPayouts
     progress.holdsAnyAccount = market.block.isHeld || !market.payoutDebts.isEmpty
     if input.detectsOutages { measureOutage() }

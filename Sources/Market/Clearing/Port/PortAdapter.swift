@@ -18,11 +18,15 @@ extension ClearingHouse {
   mutating func pass(_ step: PortStep, to handler: PortHandler) {
     guard market.era.rules.connectsNetworks else { return }
     openTransaction()
+    if progress.isPortInUse { lend(to: handler, for: step) }
+    trading.endExitsOfClosedPositions(in: &market)
+    market.transaction.close()
+  }
+
+  @inline(never) private mutating func lend(to handler: PortHandler, for step: PortStep) {
     var port = HousePort(to: consume self, sender: nil)
     try? handler(step, &port)
     self = port.close()
-    trading.endExitsOfClosedPositions(in: &market)
-    market.transaction.close()
   }
 
   /// The only action of an admitted transaction. It is all or nothing in either mode.
@@ -49,6 +53,7 @@ extension ClearingHouse {
     }
     let news: Int = progress.anchorNews.count
     progress.refusal = nil
+    progress.isPortInUse = true
     var note = RuleNote()
     var port = HousePort(to: consume self, sender: account)
     let code = port.attempt { port throws(Rejection) in

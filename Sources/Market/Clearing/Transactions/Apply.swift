@@ -16,10 +16,10 @@ extension ClearingHouse {
 
   /// Executes the inputs of one class, in their order.
   mutating func execute(
-    _ wanted: OrderClass, of inputs: [TransactionInput], _ classes: [OrderClass], _ interchain: PortHandler,
+    _ wanted: OrderClass, of inputs: [TransactionInput], _ interchain: PortHandler,
     into outcomes: inout [TransactionOutcome]
   ) {
-    for place in classes.indices where classes[place] == wanted {
+    for place in inputs.indices where inputs[place].orderClass == wanted {
       if execute(inputs[place], place: place, interchain) { outcomes.append(market.transaction.outcome) }
     }
   }
@@ -88,12 +88,28 @@ extension ClearingHouse {
 
   /// Runs the actions in their order. In the mode `allOrNothing`, the first refusal undoes all of them.
   mutating func run(_ transaction: Transaction, account: AccountIndex) {
-    let isAtomic = transaction.mode == .allOrNothing
-    guard !isAtomic || market.mayTakeBack(account) else {
+    switch transaction.mode {
+    case .allOrNothing: runAtomically(transaction, account: account)
+    case .bestEffort: _ = runActions(of: transaction, account: account)
+    }
+  }
+
+  /// A savepoint has several kilobytes, so it stays out of the code that every transaction runs.
+  @inline(never) private mutating func runAtomically(_ transaction: Transaction, account: AccountIndex) {
+    guard market.mayTakeBack(account) else {
       market.refuseAll(transaction.actions, because: Rejection(.limitReached), at: 0, account: account)
       return
     }
-    let point = isAtomic ? savepoint() : nil
+    let point = savepoint()
+    guard let (index, rejection) = runActions(of: transaction, account: account) else { return }
+    takeBack(to: point, of: account)
+    market.refuseAll(transaction.actions, because: rejection, at: index, account: account)
+  }
+
+  /// In the mode `allOrNothing` it stops at the first refusal, and returns it. Otherwise refusals go into the receipt.
+  private mutating func runActions(
+    of transaction: Transaction, account: AccountIndex
+  ) -> (index: Int, rejection: Rejection)? {
     market.transaction.outcome.orders.reserveCapacity(transaction.actions.count)
     let isDelegated = market.ownerID(of: transaction.account) != AccountID(transaction.signer)
     // An action is large. Going by index does not copy it.
@@ -118,25 +134,22 @@ extension ClearingHouse {
         if market.isShard {
           try ShardLimits.check(transaction.actions[index], trading: trading, defaults: defaults, in: market)
         }
-        // Most actions place or amend an order, and skip the switch over all kinds.
+        // Most actions place, amend or cancel an order, and skip the switch over all kinds.
         if let amendment {
           try trading.amend(amendment, at: place, account: account, in: &market)
           trading.dropRepricedVolatilityOrders(of: account, in: market)
         } else if let order = transaction.actions[index].newOrder {
           try trading.place(order, at: place, account: account, in: &market)
+        } else if case .cancel(let selector) = transaction.actions[index] {
+          try trading.cancel(selector, at: place, account: account, in: &market)
         } else {
           try dispatch(transaction.actions[index], at: place, account: account, signer: transaction.signer)
         }
         trading.endExitsOfClosedPositions(in: &market)
       } catch {
         trading.forgetClosedPositions()
-        guard let point else {
-          market.refuse(transaction.actions[index], at: place, error, account: account)
-          continue
-        }
-        takeBack(to: point, of: account)
-        market.refuseAll(transaction.actions, because: error, at: index, account: account)
-        return
+        if transaction.mode == .allOrNothing { return (index, error) }
+        market.refuse(transaction.actions[index], at: place, error, account: account)
       }
     }
     if isDelegated || trading.tables.signers.count > 0 {
@@ -146,6 +159,7 @@ extension ClearingHouse {
       let code = market.transaction.outcome.errors.first?.code
       market.transaction.outcome.reject(code)
     }
+    return nil
   }
 }
 

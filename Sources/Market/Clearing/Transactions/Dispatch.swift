@@ -8,10 +8,9 @@ extension ClearingHouse {
     _ action: Action, at place: UInt16, account: AccountIndex, signer: PublicKey
   ) throws(Rejection) {
     switch action {
-    // Trading: orders. `run` has taken the first two itself.
-    case .place, .amend: break
+    // Trading: orders. `run` has taken the first three itself.
+    case .place, .amend, .cancel: break
     case .placeInVolatility(let wanted): try trading.place(wanted, at: place, account: account, in: &market)
-    case .cancel(let selector): try trading.cancel(selector, at: place, account: account, in: &market)
     case .trigger(let trigger): try trading.placeTrigger(trigger, at: place, account: account, in: &market)
     case .linked(let linked): try trading.placeLinked(linked, at: place, account: account, in: &market)
     case .quote(let quotes): try trading.quote(quotes, at: place, account: account, in: &market)

@@ -266,7 +266,7 @@ public struct LiquidationBid: Hashable, Sendable {
   }
 }
 
-/// One command.
+/// One command. The large and rare cases are indirect, because the engine copies an action whenever it asks for its kind.
 public enum Action: Hashable, Sendable {
   case place(PlaceOrder)
   case cancel(CancelSelector)
@@ -311,7 +311,7 @@ public enum Action: Hashable, Sendable {
   /// A validator's identity key only: the newest protocol version that its node runs (UPGRADE-2).
   case declareVersion(ProtocolVersion)
   /// Who may take a validator's place (H7, H8).
-  case standby(StandbyStep)
+  indirect case standby(StandbyStep)
   /// Validators only, for themselves (H4).
   case report(LatenessReport)
   case trigger(TriggerOrder)

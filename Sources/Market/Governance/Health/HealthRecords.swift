@@ -124,8 +124,9 @@ public struct StandbyRecord: TableRecord, Hashable {
 }
 
 /// A validator's identity key.
-public struct HealthKey: TableKey {
+public struct HealthKey: TableKey, WordHashable {
   public var key: PublicKey
+  public var wordHash: UInt64 { key.wordHash }
   public init(_ key: PublicKey) { self.key = key }
   public func encode(to writer: inout WireWriter) { writer.write(key) }
   public init(from reader: inout WireReader) throws(WireError) { key = try reader.readBytes32() }

@@ -342,6 +342,7 @@ public struct MemberKey: TableKey {
 
 public struct CommitteeKey: TableKey {
   public var number: Epoch
+  public var tableHash: Int { Int(truncatingIfNeeded: number) }
   public init(_ number: Epoch) { self.number = number }
   public func encode(to writer: inout WireWriter) { writer.write(number) }
   public init(from reader: inout WireReader) throws(WireError) { number = try reader.readOrdinal() }

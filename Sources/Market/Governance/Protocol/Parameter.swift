@@ -103,6 +103,8 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
 }
 
 extension Parameter: TableKey {
+  public var tableHash: Int { Int(rawValue) }
+
   public func encode(to writer: inout WireWriter) { writer.write(rawValue) }
 
   public init(from reader: inout WireReader) throws(WireError) {

@@ -94,22 +94,24 @@ public struct CommandMemory: StateTables {
   public mutating func store(height: Height, time: Timestamp, accounts: inout Portfolios, didStore: (AccountID) -> Void)
   {
     // The commands of one account mostly come in a run. Sorting the starts of the runs is cheaper than sorting all.
-    var runs = unstored.indices.filter { $0 == 0 || unstored[$0 - 1].account != unstored[$0].account }
-    runs.sort { unstored[$0].account < unstored[$1].account }
+    var runs: [(account: AccountIndex, start: Int)] = []
+    runs.reserveCapacity(unstored.count)
+    for start in unstored.indices where unstored[start].account != runs.last?.account {
+      runs.append((unstored[start].account, start))
+    }
+    runs.sort { $0.account < $1.account }
     var used = UsedCommands()
-    for (run, start) in runs.enumerated() {
-      let account = unstored[start].account
+    for (run, (account, start)) in runs.enumerated() {
       var next = start
       while next < unstored.count, unstored[next].account == account {
         used.append(unstored[next].command)
         next += 1
       }
-      let hasAnotherRun = run + 1 < runs.count && unstored[runs[run + 1]].account == account
+      let hasAnotherRun = run + 1 < runs.count && runs[run + 1].account == account
       if hasAnotherRun { continue }
       let key = CommandKey(height: height, account: accounts[account].id)
-      queue.append(table.put(CommandRecord(time: time, used), for: key))
+      queue.append(table.put(CommandRecord(time: time, taking: &used), for: key))
       didStore(key.account)
-      used = UsedCommands()
     }
     unstored.removeAll(keepingCapacity: true)
   }
@@ -176,14 +178,5 @@ public struct CommandMemory: StateTables {
   /// After the index was rebuilt in the middle of a block, this adds what the block has used so far.
   public mutating func rememberUnstored() {
     for (account, command) in unstored { remember(command, of: account) }
-  }
-}
-
-extension CommandRecord {
-  fileprivate func forEach(_ body: (Command) -> Void) {
-    let used = used
-    for nonce in used.nonces { body(.nonce(nonce)) }
-    for entry in used.orders { body(.order(entry.clientID, entry.order)) }
-    for entry in used.transactions { body(.transaction(entry.clientID, entry.transaction)) }
   }
 }

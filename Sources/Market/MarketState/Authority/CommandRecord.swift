@@ -30,9 +30,10 @@ public struct CommandRecord: TableRecord {
     public var transaction: Digest
   }
 
-  /// A busy market has millions of records, and nearly all of them are of one transaction without client ids.
+  /// A busy market has millions of records, and nearly all of them are of one transaction with at most one order.
   private enum Used: Equatable, Sendable {
     case nonce(UInt64)
+    indirect case order(nonce: UInt64, ClientOrder)
     indirect case more(UsedCommands)
   }
 
@@ -40,30 +41,56 @@ public struct CommandRecord: TableRecord {
   public var time: Timestamp
   private var stored: Used
 
-  var used: UsedCommands {
-    switch stored {
-    case .nonce(let nonce): UsedCommands(nonces: [nonce])
-    case .more(let used): used
+  /// Leaves `used` empty. It keeps its memory for the next record, unless this record needs it.
+  init(time: Timestamp, taking used: inout UsedCommands) {
+    self.time = time
+    guard used.nonces.count == 1, used.orders.count <= 1, used.transactions.isEmpty else {
+      stored = .more(used)
+      used = UsedCommands()
+      return
     }
+    let nonce = used.nonces.removeLast()
+    stored = used.orders.popLast().map { .order(nonce: nonce, $0) } ?? .nonce(nonce)
   }
 
-  init(time: Timestamp, _ used: UsedCommands) {
-    self.time = time
-    let isNonce = used.nonces.count == 1 && used.orders.isEmpty && used.transactions.isEmpty
-    stored = isNonce ? .nonce(used.nonces[0]) : .more(used)
+  /// Visits the nonces, then the client ids of orders, then those of transactions.
+  func forEach(_ body: (Command) -> Void) {
+    switch stored {
+    case .nonce(let nonce): body(.nonce(nonce))
+    case .order(let nonce, let entry):
+      body(.nonce(nonce))
+      body(.order(entry.clientID, entry.order))
+    case .more(let used):
+      for nonce in used.nonces { body(.nonce(nonce)) }
+      for entry in used.orders { body(.order(entry.clientID, entry.order)) }
+      for entry in used.transactions { body(.transaction(entry.clientID, entry.transaction)) }
+    }
   }
 
   public func encode(to writer: inout WireWriter) {
-    if case .nonce(let nonce) = stored {
-      return writer.write(atMost: 28) {
-        $0.write(time)
-        $0.write(1 as UInt32)
-        $0.write(nonce)
-        // No client ids of orders, and none of transactions.
-        $0.write(0 as UInt32)
-        $0.write(0 as UInt32)
-      }
+    switch stored {
+    case .nonce(let nonce): encode(nonce: nonce, order: nil, to: &writer)
+    case .order(let nonce, let entry): encode(nonce: nonce, order: entry, to: &writer)
+    case .more(let used): encode(used, to: &writer)
     }
+  }
+
+  private func encode(nonce: UInt64, order entry: ClientOrder?, to writer: inout WireWriter) {
+    writer.write(atMost: 44) {
+      $0.write(time)
+      $0.write(1 as UInt32)
+      $0.write(nonce)
+      $0.write(entry == nil ? 0 : 1 as UInt32)
+      if let entry {
+        $0.write(entry.clientID)
+        $0.write(entry.order)
+      }
+      // No client ids of transactions.
+      $0.write(0 as UInt32)
+    }
+  }
+
+  private func encode(_ used: UsedCommands, to writer: inout WireWriter) {
     let (nonces, orders, transactions) = (used.nonces, used.orders, used.transactions)
     writer.write(time)
     writer.write(UInt32(truncatingIfNeeded: nonces.count))
@@ -90,6 +117,6 @@ public struct CommandRecord: TableRecord {
     for _ in 0..<(try reader.readCount(limit: .max)) {
       used.transactions.append(ClientTransaction(clientID: try reader.read(), transaction: try reader.readBytes32()))
     }
-    self.init(time: time, used)
+    self.init(time: time, taking: &used)
   }
 }
