@@ -49,14 +49,14 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     _ key: SigningKey, _ members: [Validator], port: Int = 0, observersMax: Int = 4,
     addresses: [PublicKey: (host: String, port: Int)] = [:], fed: Set<PublicKey> = [], life: Life? = nil,
     version: ProtocolVersion = 1, timeouts: SessionTimeouts = Station.patient, isSpread: Bool = true,
-    on group: MultiThreadedEventLoopGroup = .singleton
+    backlogBytesMax: Int = 1 << 20, on group: MultiThreadedEventLoopGroup = .singleton
   ) {
     self.key = key
     loop = group.next()
     var configuration = PeerNetworkConfiguration(
       chain: Digest(words: (1, 2, 3, 4)), identity: key, addresses: addresses, fed: fed, observersMax: observersMax,
-      listenHost: "127.0.0.1", listenPort: port, messageBytesMax: 1 << 20, backlogBytesMax: 1 << 20, life: life,
-      newestVersion: version)
+      listenHost: "127.0.0.1", listenPort: port, messageBytesMax: 1 << 20, backlogBytesMax: backlogBytesMax,
+      life: life, newestVersion: version)
     configuration.timeouts = timeouts
     network = PeerNetwork(
       configuration: configuration, members: members, index: Self.place(of: key, members), loop: loop,
@@ -485,6 +485,32 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
       let isInOrder = try await stations[receiver].events().suffix(texts.count) == texts.map { .heard(sender, $0) }[...]
       #expect(isInOrder)
     }
+  }
+
+  /// The first half is more than the kernel's buffers take, and the second is sent while the channel's queue drains.
+  @Test func messagesKeepTheirOrderWhenTheSocketTakesOnlyPartOfThem() async throws {
+    let (members, stations) = try network(2)
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let sender = Station(
+      stations[0].key, members, port: Int(members[0].port), isSpread: false, backlogBytesMax: 64 << 20)
+    let busy = Station(stations[1].key, members, port: Int(members[1].port), isSpread: false, on: group)
+    let isOver = NIOLockedValueBox(false)
+    defer {
+      isOver.withLockedValue { $0 = true }
+      for station in [sender, busy] { station.stop() }
+    }
+    try await meet([sender, busy])
+    busy.stall { isOver.withLockedValue { $0 } }
+    let padding = String(repeating: "x", count: 256 << 10)
+    let texts: [String] = (0..<200).map { (number: Int) in
+      number.isMultiple(of: 2) ? "\(number)\(padding)" : "\(number)"
+    }
+    for text in texts.prefix(100) { try await sender.say(text, to: 1) }
+    isOver.withLockedValue { $0 = true }
+    for text in texts.dropFirst(100) { try await sender.say(text, to: 1) }
+    #expect(try await busy.sees(.heard(0, texts[texts.count - 1])))
+    let isInOrder = try await busy.events().suffix(texts.count) == texts.map { .heard(0, $0) }[...]
+    #expect(isInOrder)
   }
 
   @Test func aBusyNodeLeavesWhatPeersSendInTheKernel() async throws {
