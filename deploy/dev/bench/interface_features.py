@@ -63,8 +63,8 @@ def transfer(c: "Caller") -> list[Write]:
     return [(Transfer(c.names["payee"], 1), {"type": "transfer", "to": c.names["payee"], "amount": "1"})]
 
 
-def ccxt_bid(c: "Caller") -> dict[str, Any]:
-    return {"symbol": SYMBOL, "type": "limit", "side": "buy", "amount": float(QUANTITY), "price": c.low}
+def ccxt_bid(price: int) -> dict[str, Any]:
+    return {"symbol": SYMBOL, "type": "limit", "side": "buy", "amount": float(QUANTITY), "price": price}
 
 
 PLACE: str = f"order place --key={{key}} --instrument={FUTURE} --side=buy --quantity={QUANTITY}"
@@ -72,7 +72,7 @@ WRITES: tuple[Feature, ...] = (
     Feature(
         "order",
         f"{PLACE} --price={{low}}",
-        ccxt=lambda c: c.exchange.create_order(**ccxt_bid(c)),
+        ccxt=lambda c: c.exchange.create_order(**ccxt_bid(c.low)),
         writes=lambda c: [bid(c.low)],
     ),
     Feature(
@@ -101,7 +101,7 @@ WRITES: tuple[Feature, ...] = (
     Feature(
         f"batch of {BATCH}",
         "submit --key={key} {actions}",
-        ccxt=lambda c: c.exchange.create_orders([ccxt_bid(c)] * BATCH),
+        ccxt=lambda c: c.exchange.create_orders([ccxt_bid(c.low)] * BATCH),
         writes=lambda c: [bid(c.low)] * BATCH,
     ),
     Feature(
@@ -113,7 +113,7 @@ WRITES: tuple[Feature, ...] = (
     Feature(
         "stop",
         f"{PLACE} --price={{higher}} --stop={{high}}",
-        ccxt=lambda c: c.exchange.create_order(**ccxt_bid(c) | {"price": c.higher}, params={"triggerPrice": c.high}),
+        ccxt=lambda c: c.exchange.create_order(**ccxt_bid(c.higher), params={"triggerPrice": c.high}),
         writes=stop,
     ),
     Feature("transfer", "transfer --key={key} --to={payee} --amount=1", writes=transfer),
