@@ -62,11 +62,12 @@ package final class ExportSheet<Row> {
     return isJSON ? "{\"\(name)\": [" : columns.map { $0.name.description }.joined(separator: ",") + "\n"
   }
 
+  /// It goes by index, because an iterator over values of a generic type costs as much as writing them.
   private func appendLines(of rows: [Row], to text: inout String) {
     for row in rows {
-      for (place, column) in columns.enumerated() {
+      for place in columns.indices {
         if place > 0 { text += "," }
-        switch column.cell {
+        switch columns[place].cell {
         case .text(let read): if let value = read(row) { text += CSV.cell(value) }
         case .number(let read): if let value = read(row) { text += String(value) }
         }
