@@ -123,8 +123,10 @@ class Caller:
 
     def _time_command(self, text: str, writes: list[Write]) -> float:
         Path(self.names["actions"]).write_text(json.dumps({"actions": [members for _, members in writes]}))
-        with contextlib.suppress(FileNotFoundError):
-            shutil.rmtree(self.names["output"])
+        # A backup that timed out has left its partial copy.
+        for output in (self.names["output"], self.names["output"] + ".partial"):
+            with contextlib.suppress(FileNotFoundError):
+                shutil.rmtree(output)
         return milliseconds_of(
             partial(self._run, [self.network.house.executable, *self._words(text)], subprocess.DEVNULL)
         )

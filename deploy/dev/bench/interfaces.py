@@ -32,7 +32,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--only", default="", metavar="PATTERN", help="the features whose titles match (default: all)")
     parser.add_argument("--through", default=",".join(INTERFACES), metavar="NAMES", help="some of %(default)s")
     parser.add_argument("--rounds", type=int, default=5, metavar="N", help="calls after the first (default: 5)")
-    parser.add_argument("--timeout", type=float, default=20, metavar="S", help="for one call (default: 20)")
+    parser.add_argument("--timeout", type=float, default=60, metavar="S", help="for one call (default: 60)")
     parser.add_argument("--dir", type=Path, default=Path("/var/tmp"), help="where the data goes (default: /var/tmp)")
     options = parser.parse_args()
     options.through = options.through.split(",")
