@@ -11,7 +11,8 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct RetiredKeyTests {
-    private static let hasPackages: Bool = Program.runTool(["python3", "-c", "import httptools, httpx, nacl"]).code == 0
+    private static let hasPackages: Bool =
+      Program.runTool(["python3", "-c", "import httptools, httpx, nacl"]).code == 0
 
     /// Starts the proxy, which reads the disk before it gives its URL.
     private func startForger(of devnet: Devnet) throws -> (process: ChildProcess, url: String) {
