@@ -35,6 +35,9 @@ class QueryTests(unittest.TestCase):
         self.assertEqual(client.candles(name, "1h", since=datetime(2020, 1, 1, tzinfo=UTC)).candles[0].volume, 1)
         events = until(lambda: client.events(from_=quoted.height, account=account, types=["trade"]).events, "the fill")
         self.assertEqual([(event.order, event.quantity) for event in events], [(order, -1)])
+        (joined,) = client.events(from_=quoted.height, trades_of=account).events
+        self.assertEqual((joined.role, joined.counterparty, joined.maker_order), ("taker", account, order))
+        self.assertIn(joined, client.events(from_=quoted.height, trades_of="all").events)
         self.assertTrue(client.account_greeks(account).totals[0].delta < 0 < client.greeks(name).delta)
         self.assertGreater(until(lambda: client.survival(account, reaction=10).hedge, "prices").buffer, 400_000)
         execute(self.maker, n.Unprotect("ETH"), n.Lease(None))

@@ -241,10 +241,19 @@ class Queries(Session):
         to: int | None = None,
         account: str | None = None,
         types: Sequence[str] | None = None,
+        trades_of: str | None = None,
     ) -> models.LedgerEvents:
-        """Fills and all else that moved cash or positions, between two heights. Continue `from_` its `next`."""
+        """Fills and all else that moved cash or positions, between two heights. Continue `from_` its `next`.
+
+        `trades_of` is an account or "all". It lists only trades, each once, as its taker's event."""
         return await self._query(
-            "/v1/events", models.LedgerEvents.read, from_=from_, to=to, account=_optional_id(account), types=types
+            "/v1/events",
+            models.LedgerEvents.read,
+            from_=from_,
+            to=to,
+            account=_optional_id(account),
+            types=types,
+            trades_of=trades_of if trades_of == "all" else _optional_id(trades_of),
         )
 
     @operation
