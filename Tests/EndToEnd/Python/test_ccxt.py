@@ -297,6 +297,7 @@ class CcxtOrderTests(TwoTraders):
         bot = Validated(Novation({**settings, "privateKey": f"0x{secret}"}))
         self.addCleanup(bot.close)
         with self.assertLogs(level=logging.DEBUG) as logs:
+            logging.debug("assertLogs needs one record, and the package may write none")
             with self.assertRaises(ccxt.PermissionDenied) as refusal:
                 bot.create_order(symbol, "limit", "sell", 1, price)
             until = datetime.now(UTC) + timedelta(hours=1)

@@ -6,7 +6,6 @@ deploy/dev/freqtrade-tools.sh installs it. NOVATION_FREQTRADE_PYTHON can name an
 import json
 import os
 import re
-import signal
 import sqlite3
 import subprocess
 import tempfile
@@ -26,6 +25,7 @@ CASH = 20_000
 
 # It buys at the first candle, and sells once the test has created a file.
 STRATEGY = """
+import signal
 from pathlib import Path
 from freqtrade.strategy import IStrategy
 
@@ -33,6 +33,10 @@ class Once(IStrategy):
     timeframe = "1m"
     stoploss = -0.05
     minimal_roi = {}
+
+    def bot_loop_start(self, **_):
+        if Path("stop").exists():
+            signal.raise_signal(signal.SIGTERM)
 
     def populate_indicators(self, dataframe, metadata):
         return dataframe
@@ -115,7 +119,8 @@ class Bot:
             raise AssertionError(self.log) from error
 
     def stop(self) -> str:
-        self.process.send_signal(signal.SIGTERM)
+        """The bot sends itself SIGTERM between two steps. In the middle of a commit, freqtrade would log an error."""
+        self.tell("stop")
         self.process.wait(PATIENCE)
         return self.log
 
