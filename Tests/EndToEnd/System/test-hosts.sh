@@ -55,7 +55,9 @@ runbook host-install >>"$log"
 invite 0 4
 runbook observer >>"$log"
 until_true 60 above "$((height + 3))"
-expect "the fifth host's role" "$(field $socket role)" observer
+# It restarts once its invitation has confirmed the ledger, and does not answer meanwhile.
+is_observer() { [ "$(field $socket role)" = observer ]; }
+until_true 20 is_observer
 block trading-listener >>"$root/etc/novation/novation.toml"
 inside systemctl restart novation
 tls=/etc/ssl/novation
